@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,15 +89,12 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
 
     private static CompletableFuture<HttpReply> change(
             AttachedHost host, String path, List<String> words, String client) {
+        Function<LayoutRequest, CompletableFuture<HttpReply>> change =
+                request -> host.layout().change(request, client).thenApply(ChangeRoutes::replyOf);
         return switch (path) {
-            case "/hosts" ->
-                host.layout().change(LayoutRequest.parseHost(words), client).thenApply(ChangeRoutes::replyOf);
-            case "/groups" ->
-                host.layout().change(LayoutRequest.parseGroup(words), client).thenApply(ChangeRoutes::replyOf);
-            case "/transactions" ->
-                host.layout()
-                        .change(LayoutRequest.parseTransaction(words), client)
-                        .thenApply(ChangeRoutes::replyOf);
+            case "/hosts" -> change.apply(LayoutRequest.parseHost(words));
+            case "/groups" -> change.apply(LayoutRequest.parseGroup(words));
+            case "/transactions" -> change.apply(LayoutRequest.parseTransaction(words));
             case "/release" -> confirmRelease(host.host(), words, client);
             case "/snapshot" -> snapshotAll(host.host(), client).now();
             default -> replyOf(MemberReply.HAS_GROUPS).now();

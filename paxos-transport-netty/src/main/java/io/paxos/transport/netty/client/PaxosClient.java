@@ -8,7 +8,6 @@ import io.paxos.NodeClosedException;
 import io.paxos.Outcome;
 import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
-import io.paxos.ReadRefusal;
 import io.paxos.ReadResult;
 import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
@@ -19,13 +18,13 @@ import io.paxos.internal.facade.ReleaseQuery;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.TransactionBuilder;
 import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.node.client.ClientRefusals;
 import io.paxos.internal.node.client.OutcomeQuery;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.transaction.Transaction;
 import io.paxos.transport.netty.internal.client.Call;
-import io.paxos.transport.netty.internal.client.ClientFailures;
 import io.paxos.transport.netty.internal.client.ClientLoop;
 import io.paxos.transport.netty.internal.client.ClientSettings;
 import io.paxos.transport.netty.internal.client.CommandCompletion;
@@ -34,7 +33,6 @@ import io.paxos.transport.netty.internal.client.PendingRead;
 import io.paxos.transport.netty.internal.client.ReadyWaiter;
 import io.paxos.transport.netty.internal.client.ReleaseGate;
 import io.paxos.transport.netty.internal.client.RemoteLogReader;
-import io.paxos.transport.netty.internal.client.RemoteOutcomes;
 import io.paxos.transport.netty.internal.client.RemoteWatch;
 import io.paxos.transport.netty.internal.client.RouteQuery;
 import io.paxos.transport.netty.internal.client.route.CallTarget;
@@ -92,8 +90,10 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     private static final Logger LOG = LoggerFactory.getLogger(PaxosClient.class);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-    private static final String SATURATED_MESSAGE =
-            "too many callbacks of this client are blocked; do not wait in callbacks";
+
+    private static final Outcome TOO_MANY_COMMANDS = new Outcome.Refused(
+            Outcome.Reason.OVERLOADED,
+            "the client has reached inFlightCommandsMax or inFlightBytesMax; wait for earlier commands");
 
     private final ClientSettings settings;
     private final Duration defaultTimeout;
@@ -114,11 +114,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         this.loop = loop;
         this.target = target;
         this.views = views != null ? views : new ClientViews(this::newView);
-        this.reader = new AtomicReference<>(newReader());
-    }
-
-    private RemoteLogReader newReader() {
-        return new RemoteLogReader(loop, target, settings.timeoutMillis(), this::prepareToWait, this::tooManyReads);
+        this.reader = new AtomicReference<>(new RemoteLogReader(loop, target));
     }
 
     private PaxosClient newView(CallTarget viewTarget) {
@@ -227,10 +223,10 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     private <T> CompletableFuture<T> queryRoutes(boolean needsConfirmation, Function<RouteTable, T> answer) {
         InFlightLimiter limiter = loop.limiter(CallTarget.ONLY_LOG);
         if (loop.isSaturated() || !limiter.reserveRead()) {
-            return CompletableFuture.failedFuture(tooManyReads());
+            return CompletableFuture.failedFuture(loop.tooManyReads());
         }
         CompletableFuture<T> future = new CompletableFuture<>();
-        long deadlineMillis = loop.nowMillis() + settings.timeoutMillis();
+        long deadlineMillis = settings.nowMillis() + settings.timeoutMillis();
         loop.submit(CallTarget.ONLY_LOG, limiter, new RouteQuery<>(needsConfirmation, answer, deadlineMillis, future));
         return future;
     }
@@ -283,9 +279,9 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         CallTarget log = targetOf(command, false);
         InFlightLimiter limiter = loop.limiter(log);
         if (!limiter.reserveCommand(command.length)) {
-            return CompletableFuture.completedFuture(RemoteOutcomes.tooManyCommands());
+            return CompletableFuture.completedFuture(TOO_MANY_COMMANDS);
         }
-        return enqueue(log, limiter, command, release, loop.nowMillis() + timeoutMillis);
+        return enqueue(log, limiter, command, release, settings.nowMillis() + timeoutMillis);
     }
 
     /**
@@ -295,17 +291,17 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      */
     @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
-        long deadlineMillis = loop.nowMillis() + Timeouts.millisOf(timeout);
+        long deadlineMillis = settings.nowMillis() + Timeouts.millisOf(timeout);
         Outcome refusal = immediateRefusal(command);
         if (refusal != null) {
             return refusal;
         }
-        prepareToWait();
+        loop.prepareToWait();
         int release = settings.requiredRelease().applyAsInt(command);
         CallTarget log = targetOf(command, false);
         InFlightLimiter limiter = loop.limiter(log);
         if (!limiter.reserveCommand(command.length, timeout.toNanos())) {
-            return RemoteOutcomes.tooManyCommands();
+            return TOO_MANY_COMMANDS;
         }
         try {
             return enqueue(log, limiter, command, release, deadlineMillis).get();
@@ -325,9 +321,9 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
 
     private @Nullable Outcome immediateRefusal(byte[] command) {
         if (command.length > settings.commandBytesMax()) {
-            return RemoteOutcomes.tooLarge(command.length, settings.commandBytesMax());
+            return PublicOutcomes.of(ClientRefusals.tooLarge(command.length, settings.commandBytesMax()), null);
         }
-        return loop.isSaturated() ? new Outcome.Refused(Outcome.Reason.OVERLOADED, SATURATED_MESSAGE) : null;
+        return loop.isSaturated() ? new Outcome.Refused(Outcome.Reason.OVERLOADED, ClientLoop.SATURATED_MESSAGE) : null;
     }
 
     /** Same as {@link #submit(byte[], Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
@@ -392,10 +388,11 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         long timeoutMillis = Timeouts.millisOf(timeout);
         InFlightLimiter limiter = loop.limiter(target);
         if (loop.isSaturated() || !limiter.reserveCommand(0)) {
-            return CompletableFuture.completedFuture(RemoteOutcomes.unknown(token));
+            String detail = "the client has too many requests in flight; ask again later";
+            return CompletableFuture.completedFuture(new Outcome.Unknown(Optional.of(token), detail));
         }
         CommandCompletion completion = loop.newCompletion(limiter, 0);
-        long deadlineMillis = loop.nowMillis() + timeoutMillis;
+        long deadlineMillis = settings.nowMillis() + timeoutMillis;
         var query = new OutcomeQuery(token.session(), token.boot(), token.sequence(), deadlineMillis, completion);
         // The token's session identifies its group, so any hash slot serves.
         boolean hasKeys = settings.keys() != null && target instanceof CallTarget.OnlyLog;
@@ -405,15 +402,6 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
 
     private void submitUnlimited(CallTarget log, Call request) {
         loop.submit(log, loop.limiter(log), request);
-    }
-
-    private void prepareToWait() {
-        if (loop.isOnEventLoop()) {
-            throw new IllegalStateException(
-                    "a callback cannot wait on the client's I/O thread; use the asynchronous method,"
-                            + " or remove completeInline()");
-        }
-        CallbackDispatcher.beforeBlocking();
     }
 
     // ---- reads ------------------------------------------------------------------------------------------------------
@@ -440,9 +428,9 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         CallTarget log = targetOf(query, true);
         InFlightLimiter limiter = loop.limiter(log);
         if (loop.isSaturated() || !limiter.reserveRead()) {
-            return CompletableFuture.failedFuture(tooManyReads());
+            return CompletableFuture.failedFuture(loop.tooManyReads());
         }
-        return enqueueRead(log, limiter, level, query, loop.nowMillis() + timeoutMillis);
+        return enqueueRead(log, limiter, level, query, settings.nowMillis() + timeoutMillis);
     }
 
     /**
@@ -457,15 +445,15 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
             throws InterruptedException {
         Objects.requireNonNull(level, "level");
         Objects.requireNonNull(query, "query");
-        long deadlineMillis = loop.nowMillis() + Timeouts.millisOf(timeout);
+        long deadlineMillis = settings.nowMillis() + Timeouts.millisOf(timeout);
         if (loop.isSaturated()) {
-            throw tooManyReads();
+            throw loop.tooManyReads();
         }
-        prepareToWait();
+        loop.prepareToWait();
         CallTarget log = targetOf(query, true);
         InFlightLimiter limiter = loop.limiter(log);
         if (!limiter.reserveRead(timeout.toNanos())) {
-            throw tooManyReads();
+            throw loop.tooManyReads();
         }
         try {
             return enqueueRead(log, limiter, level, query, deadlineMillis).get();
@@ -518,7 +506,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      */
     @Override
     public LogReader reader() {
-        return reader.updateAndGet(current -> current.isOutdated() ? newReader() : current);
+        return reader.updateAndGet(current -> current.isOutdated() ? new RemoteLogReader(loop, target) : current);
     }
 
     /** Reads the lowest agreed release of all groups. The view of a group or a key reads that of its own group. */
@@ -542,16 +530,8 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
 
     @Override
     public boolean awaitRelease(int release, Duration timeout) throws InterruptedException {
-        prepareToWait();
+        loop.prepareToWait();
         return ReleaseQuery.await(this::agreedRelease, release, timeout);
-    }
-
-    private RemoteReadException tooManyReads() {
-        return ClientFailures.readFailed(
-                ReadRefusal.OVERLOADED,
-                loop.isSaturated()
-                        ? SATURATED_MESSAGE
-                        : "the client has reached inFlightReadsMax; wait for earlier reads");
     }
 
     private CompletableFuture<ReadResult<byte[]>> enqueueRead(
@@ -576,8 +556,9 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      */
     @Override
     public void awaitReady(Duration timeout) {
-        ReadyWaiter waiter = new ReadyWaiter(loop.nowMillis() + Timeouts.millisOf(timeout), new CompletableFuture<>());
-        prepareToWait();
+        ReadyWaiter waiter =
+                new ReadyWaiter(settings.nowMillis() + Timeouts.millisOf(timeout), new CompletableFuture<>());
+        loop.prepareToWait();
         submitUnlimited(target, waiter);
         waiter.await();
     }

@@ -4,8 +4,11 @@ package io.paxos.transport.netty.internal.client;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.LogOrigin;
+import io.paxos.ReadRefusal;
+import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.client.RemoteReadException;
 import io.paxos.transport.netty.internal.client.route.CallRouter;
 import io.paxos.transport.netty.internal.client.route.CallTarget;
 import io.paxos.transport.netty.internal.client.route.ClientTransactions;
@@ -37,8 +40,11 @@ import org.slf4j.LoggerFactory;
  * messages, new requests and timers. It then flushes each connection once, and dispatches all completed futures
  * together.
  */
-public final class ClientLoop implements NodeConnection.Owner {
+public final class ClientLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ClientLoop.class);
+
+    public static final String SATURATED_MESSAGE =
+            "too many callbacks of this client are blocked; do not wait in callbacks";
 
     private static final long CLOSE_SECONDS_MAX = 5;
 
@@ -46,11 +52,11 @@ public final class ClientLoop implements NodeConnection.Owner {
     private static final int IDLE_TICK_MILLIS = 50;
     private static final int RESOLVERS_MAX = 4;
 
-    private final ClientSettings settings;
+    final ClientSettings settings;
     private final EventLoopGroup group;
-    private final EventLoop loop;
-    private final ThreadPoolExecutor resolver;
-    private final HandshakeExecutor handshakes;
+    final EventLoop loop;
+    final ThreadPoolExecutor resolver;
+    final HandshakeExecutor handshakes;
     private final FutureCompleter completer;
     private final ClientTransactions transactions;
 
@@ -98,7 +104,7 @@ public final class ClientLoop implements NodeConnection.Owner {
     }
 
     private void putLink(Address address, int index) {
-        NodeConnection link = new NodeConnection(index, address, settings, loop, resolver, handshakes, this);
+        NodeConnection link = new NodeConnection(index, address, this);
         if (index < links.size()) {
             links.set(index, link).close();
             return;
@@ -172,10 +178,6 @@ public final class ClientLoop implements NodeConnection.Owner {
         return calls.leader(target);
     }
 
-    public long nowMillis() {
-        return settings.nowMillis();
-    }
-
     /**
      * Waits up to the timeout for the outcomes of pending commands, and then stops. The future completes on the event
      * loop.
@@ -207,6 +209,21 @@ public final class ClientLoop implements NodeConnection.Owner {
     /** Returns whether the caller runs on the event loop, and therefore must not wait for it. */
     public boolean isOnEventLoop() {
         return loop.inEventLoop();
+    }
+
+    public void prepareToWait() {
+        if (isOnEventLoop()) {
+            throw new IllegalStateException(
+                    "a callback cannot wait on the client's I/O thread; use the asynchronous method,"
+                            + " or remove completeInline()");
+        }
+        CallbackDispatcher.beforeBlocking();
+    }
+
+    public RemoteReadException tooManyReads() {
+        return ClientFailures.readFailed(
+                ReadRefusal.OVERLOADED,
+                isSaturated() ? SATURATED_MESSAGE : "the client has reached inFlightReadsMax; wait for earlier reads");
     }
 
     /** Ends the threads. Call it after {@link #close} has completed. */
@@ -284,8 +301,9 @@ public final class ClientLoop implements NodeConnection.Owner {
 
     // ---- events of the connections ----------------------------------------------------------------------------------
 
-    @Override
-    public @Nullable String admit(int link, ClientMessage.Welcome welcome, FoundingId founding, boolean hasGroups) {
+    /** Returns null if the client may use the node, or else the reason. The founding is none if it is unknown. */
+    @Nullable
+    String admit(int link, ClientMessage.Welcome welcome, FoundingId founding, boolean hasGroups) {
         String name = welcome.cluster();
         if (cluster.current().isEmpty()) {
             cluster.changeTo(name);
@@ -319,13 +337,12 @@ public final class ClientLoop implements NodeConnection.Owner {
         calls.onClusterReplaced(change);
     }
 
-    @Override
-    public void onRedirected(LeaderHint hint) {
+    /** Called when a node that was removed from the cluster names the leader instead of welcoming the client. */
+    void onRedirected(LeaderHint hint) {
         discovery.follow(hint);
     }
 
-    @Override
-    public void onOpened(int link, ClientMessage.Welcome welcome) {
+    void onOpened(int link, ClientMessage.Welcome welcome) {
         root.onOpened(link);
         onLeaderReported(welcome.leader());
     }
@@ -337,16 +354,14 @@ public final class ClientLoop implements NodeConnection.Owner {
         }
     }
 
-    @Override
-    public void onClosed(int link) {
+    void onClosed(int link) {
         cluster.onClosed(link);
         root.onClosed(link);
         calls.onClosed(links.get(link));
         recordLeaderSeen();
     }
 
-    @Override
-    public void onMessage(int link, ClientMessage message) {
+    void onMessage(int link, ClientMessage message) {
         if (message instanceof ClientMessage.Routes routes && calls.hasGroups()) {
             calls.onRoutes(routes);
             return;
@@ -357,12 +372,11 @@ public final class ClientLoop implements NodeConnection.Owner {
         }
     }
 
-    @Override
-    public void onGroupMessage(int link, int group, ClientMessage message) {
+    void onGroupMessage(int link, int group, ClientMessage message) {
         calls.onGroupMessage(links.get(link), group, message);
     }
 
-    @Override
+    /** Called after each batch of received messages. */
     public void onReadComplete() {
         // Complete the futures first, because callbacks that run on this thread may submit new requests. This iteration
         // sends those too. Setting the flag keeps submit() from scheduling another iteration for them.

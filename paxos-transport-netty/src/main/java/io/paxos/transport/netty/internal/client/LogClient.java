@@ -44,6 +44,7 @@ public final class LogClient implements RemoteReads.Port {
     private final RemoteReads reads;
     private final ReleaseGate releases;
     private final RemoteWatches watches;
+    private final LogLinks logLinks;
     private final RemoteLog log;
     private final List<List<ReadRequest>> unsentReads = new ArrayList<>();
     private final List<ReadyWaiter> readyWaiters = new ArrayList<>();
@@ -73,9 +74,8 @@ public final class LogClient implements RemoteReads.Port {
                 settings.retryMillisMin());
         this.releases = new ReleaseGate(reads);
         this.watches = new RemoteWatches(links, selector, completer, settings.answerMillis());
-        this.log = new RemoteLog(
-                new LogLinks(links, settings.answerMillis(), () -> denial),
-                new LogCompleter(limiter, completer, describeLinks));
+        this.logLinks = new LogLinks(links, settings.answerMillis(), () -> denial);
+        this.log = new RemoteLog(logLinks, new LogCompleter(limiter, completer, describeLinks));
     }
 
     /** Describes each link with its state or last failure. */
@@ -96,7 +96,7 @@ public final class LogClient implements RemoteReads.Port {
         unsentReads.add(new ArrayList<>());
         selector.addNode();
         reads.addNode();
-        log.addNode();
+        logLinks.addNode();
     }
 
     /** Returns the connected node that reports itself as leader. Any thread may call this. */
@@ -220,7 +220,7 @@ public final class LogClient implements RemoteReads.Port {
             } else if (isReady.getAsBoolean()) {
                 waiter.onReady();
             } else if (nowMillis >= waiter.deadlineMillis()) {
-                waiter.onTimeout(describeLinks.get());
+                waiter.fail(Outcome.Reason.NO_LEADER, "no reachable node knows a leader: " + describeLinks.get());
             }
         }
         readyWaiters.removeIf(waiter -> waiter.failure().isDone());
@@ -259,7 +259,7 @@ public final class LogClient implements RemoteReads.Port {
         reads.abandon(PendingRead.refusal(ReadStatus.CLOSED, Call.CLOSED_TEXT));
         watches.abandon();
         log.abandon();
-        readyWaiters.forEach(ReadyWaiter::onClosed);
+        readyWaiters.forEach(waiter -> waiter.fail(Outcome.Reason.CLOSED, Call.CLOSED_TEXT));
     }
 
     // ---- events of the links ----------------------------------------------------------------------------------------
@@ -285,7 +285,7 @@ public final class LogClient implements RemoteReads.Port {
         unsentReads.get(link).clear();
         router.onClosed(link);
         watches.onClosed(link);
-        log.onClosed(link, settings.nowMillis());
+        logLinks.onClosed(link, settings.nowMillis());
         updateLeader();
     }
 
@@ -303,7 +303,7 @@ public final class LogClient implements RemoteReads.Port {
                 }
             }
         } else if (message instanceof ClientMessage.Page page) {
-            log.onAnswer(link, page, now);
+            logLinks.onAnswer(link, page, now);
         } else if (message instanceof ClientMessage.Leader report) {
             selector.onLeaderReported(link, report.leader().node());
             updateLeader();

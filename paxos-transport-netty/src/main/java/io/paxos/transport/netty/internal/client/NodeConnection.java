@@ -25,7 +25,6 @@ import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.internal.wire.ClientMessageKind;
-import io.paxos.transport.netty.internal.wire.HandshakeExecutor;
 import io.paxos.transport.netty.internal.wire.OutgoingFrames;
 import io.paxos.transport.netty.internal.wire.TlsFactory;
 import java.net.InetAddress;
@@ -33,7 +32,6 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -57,35 +55,12 @@ public final class NodeConnection extends NodeLink {
     private static final String PORT_HINT =
             "check that this is the port for PaxosClient, and that the TLS settings match";
 
-    /** Receives the events of a connection. */
-    interface Owner {
-        /** Returns null if the client may use the node, or else the reason. The founding is none if it is unknown. */
-        @Nullable
-        String admit(int link, ClientMessage.Welcome welcome, FoundingId founding, boolean hasGroups);
-
-        /** Called when a node that was removed from the cluster names the leader instead of welcoming the client. */
-        void onRedirected(LeaderHint leader);
-
-        void onOpened(int link, ClientMessage.Welcome welcome);
-
-        void onClosed(int link);
-
-        void onMessage(int link, ClientMessage message);
-
-        void onGroupMessage(int link, int group, ClientMessage message);
-
-        /** Called after each batch of received messages. */
-        void onReadComplete();
-    }
-
     private final int index;
     private final Address address;
     private final ClientSettings settings;
     private final EventLoop loop;
-    private final Executor resolver;
-    private final HandshakeExecutor handshakes;
     private final HostAddresses hostAddresses = new HostAddresses();
-    private final Owner owner;
+    private final ClientLoop owner;
     private final OutgoingFrames frames = new OutgoingFrames();
 
     private @Nullable Channel channel;
@@ -100,21 +75,12 @@ public final class NodeConnection extends NodeLink {
     private long lastPingNonce;
     private boolean outageLogged;
 
-    NodeConnection(
-            int index,
-            Address address,
-            ClientSettings settings,
-            EventLoop loop,
-            Executor resolver,
-            HandshakeExecutor handshakes,
-            Owner owner) {
-        super(State.WAITING, NodeId.NONE, settings);
+    NodeConnection(int index, Address address, ClientLoop owner) {
+        super(State.WAITING, NodeId.NONE, owner.settings);
         this.index = index;
         this.address = address;
-        this.settings = settings;
-        this.loop = loop;
-        this.resolver = resolver;
-        this.handshakes = handshakes;
+        this.settings = owner.settings;
+        this.loop = owner.loop;
         this.owner = owner;
     }
 
@@ -222,7 +188,7 @@ public final class NodeConnection extends NodeLink {
         attemptStartMillis = nowMillis;
         long attemptId = nowMillis; // the start time identifies the attempt, so results of older ones are ignored
         // A slow name server must not delay the other connections.
-        EventLoops.executeUnlessShutDown(resolver, () -> resolveAndConnect(attemptId));
+        EventLoops.executeUnlessShutDown(owner.resolver, () -> resolveAndConnect(attemptId));
     }
 
     private void resolveAndConnect(long attemptId) {
@@ -262,7 +228,7 @@ public final class NodeConnection extends NodeLink {
                         KeepAlive.CLIENTS.applyTo(socket);
                         if (tls != null) {
                             SSLEngine engine = tls.newEngine(address.host(), address.port());
-                            handshakes.addTls(socket, engine);
+                            owner.handshakes.addTls(socket, engine);
                         }
                         socket.pipeline().addLast(new Connection());
                     }

@@ -5,6 +5,7 @@ import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Selects the node through which the client's session submits its commands. The leader is best, because it saves a
@@ -129,13 +130,9 @@ public final class NodeSelector {
     }
 
     private int randomUsable(long nowMillis) {
-        List<Integer> usable = new ArrayList<>();
-        for (int i = 0; i < candidates.size(); i++) {
-            Candidate candidate = candidates.get(i);
-            if (candidate.open && !candidate.isAvoided(nowMillis)) {
-                usable.add(i);
-            }
-        }
-        return usable.isEmpty() ? NONE : usable.get((int) randomBelow.applyAsLong(usable.size()));
+        int[] usable = IntStream.range(0, candidates.size())
+                .filter(i -> candidates.get(i).open && !candidates.get(i).isAvoided(nowMillis))
+                .toArray();
+        return usable.length == 0 ? NONE : usable[(int) randomBelow.applyAsLong(usable.length)];
     }
 }

@@ -34,16 +34,8 @@ public record ReadyWaiter(long deadlineMillis, CompletableFuture<Optional<Outcom
         failure.complete(Optional.empty());
     }
 
-    void onTimeout(String addresses) {
-        fail(Outcome.Reason.NO_LEADER, "no reachable node knows a leader: " + addresses);
-    }
-
     public void onLoginRefused(String text) {
         failure.completeExceptionally(ClientFailures.loginRefused(text));
-    }
-
-    void onClosed() {
-        fail(Outcome.Reason.CLOSED, CLOSED_TEXT);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.paxos.transport.netty.internal.client;
 
 import io.paxos.OtherLogException;
 import io.paxos.model.HoldName;
-import io.paxos.transport.netty.internal.wire.ClientMessage.Page;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -33,10 +32,6 @@ final class RemoteLog {
     RemoteLog(LogLinks links, LogCompleter completer) {
         this.links = links;
         this.completer = completer;
-    }
-
-    void addNode() {
-        links.addNode();
     }
 
     void offer(LogCall call) {
@@ -122,14 +117,6 @@ final class RemoteLog {
     void onOpened(int link) {
         holds.values().forEach(hold -> hold.onOpened(link));
         activeHolds.addAll(holds.values());
-    }
-
-    void onClosed(int link, long nowMillis) {
-        links.onClosed(link, nowMillis);
-    }
-
-    void onAnswer(int link, Page answer, long nowMillis) {
-        links.onAnswer(link, answer, nowMillis);
     }
 
     void abandon() {

@@ -12,14 +12,12 @@ import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HoldName;
 import io.paxos.model.Position;
-import io.paxos.transport.netty.client.RemoteReadException;
 import io.paxos.transport.netty.internal.client.route.CallTarget;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link LogReader} of a client. It checks each call, and passes it to {@link RemoteLog}. Thread-safe. */
@@ -27,25 +25,14 @@ public final class RemoteLogReader implements LogReader {
 
     private final ClientLoop loop;
     private final CallTarget target;
-    private final long timeoutMillis;
-    private final Runnable prepareToWait;
-    private final Supplier<RemoteReadException> tooManyReads;
     private final ReaderBinding binding = new ReaderBinding();
 
     /** Null before the first {@link #follow}. Guarded by this object's monitor. */
     private @Nullable LogFollowers followers;
 
-    public RemoteLogReader(
-            ClientLoop loop,
-            CallTarget target,
-            long timeoutMillis,
-            Runnable prepareToWait,
-            Supplier<RemoteReadException> tooManyReads) {
+    public RemoteLogReader(ClientLoop loop, CallTarget target) {
         this.loop = loop;
         this.target = target;
-        this.timeoutMillis = timeoutMillis;
-        this.prepareToWait = prepareToWait;
-        this.tooManyReads = tooManyReads;
     }
 
     /** Returns whether a call has failed with an {@link io.paxos.OtherLogException}, or its key has another group. */
@@ -73,8 +60,9 @@ public final class RemoteLogReader implements LogReader {
 
     private LogCall.Read newRead(Position from, Duration wait) {
         PageReads.requireValid(from, wait);
-        long untilMillis = loop.nowMillis() + wait.toMillis();
-        return new LogCall.Read(binding, from, untilMillis, untilMillis + timeoutMillis, new CompletableFuture<>());
+        long untilMillis = loop.settings.nowMillis() + wait.toMillis();
+        long deadlineMillis = untilMillis + loop.settings.timeoutMillis();
+        return new LogCall.Read(binding, from, untilMillis, deadlineMillis, new CompletableFuture<>());
     }
 
     @Override
@@ -90,7 +78,7 @@ public final class RemoteLogReader implements LogReader {
     /** The subscribers have their own limit, so other reads cannot starve them. */
     private CompletableFuture<LogPage> readForFollowers(Position from, Duration wait) {
         if (loop.isSaturated()) {
-            return CompletableFuture.failedFuture(tooManyReads.get());
+            return CompletableFuture.failedFuture(loop.tooManyReads());
         }
         LogCall.Read call = newRead(from, wait);
         InFlightLimiter limiter = loop.limiter(target);
@@ -101,7 +89,7 @@ public final class RemoteLogReader implements LogReader {
 
     @Override
     public LogPage readAndWait(Position from, Duration wait) throws InterruptedException {
-        prepareToWait.run();
+        loop.prepareToWait();
         return PageReads.await(read(from, wait));
     }
 
@@ -139,7 +127,7 @@ public final class RemoteLogReader implements LogReader {
     private <C extends LogCall> C submit(C call) {
         InFlightLimiter limiter = loop.limiter(target);
         if (loop.isSaturated() || !limiter.reserveRead()) {
-            call.future().completeExceptionally(tooManyReads.get());
+            call.future().completeExceptionally(loop.tooManyReads());
         } else {
             loop.submit(target, limiter, call);
         }
@@ -147,6 +135,6 @@ public final class RemoteLogReader implements LogReader {
     }
 
     private long deadlineMillis() {
-        return loop.nowMillis() + timeoutMillis;
+        return loop.settings.nowMillis() + loop.settings.timeoutMillis();
     }
 }

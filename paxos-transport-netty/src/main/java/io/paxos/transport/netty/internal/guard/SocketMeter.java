@@ -21,7 +21,7 @@ final class SocketMeter extends ChannelDuplexHandler {
 
     private final Channel channel;
     private final Runnable onSent;
-    private long receivedAndWrittenBytes;
+    private long receivedBytes;
     private long writtenBytes;
     private long bytesAtLastProgress;
     private boolean awaitsSending;
@@ -34,21 +34,14 @@ final class SocketMeter extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        count(message);
+        receivedBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
         ctx.fireChannelRead(message);
     }
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-        count(message);
         writtenBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
         ctx.write(message, promise);
-    }
-
-    private void count(Object message) {
-        if (message instanceof ByteBuf bytes) {
-            receivedAndWrittenBytes += bytes.readableBytes();
-        }
     }
 
     /** Netty's decoders ask for the rest of an incomplete message even while reading is paused. This drops the call. */
@@ -88,7 +81,7 @@ final class SocketMeter extends ChannelDuplexHandler {
 
     /** Returns whether the client has sent or read enough since this method last returned true. */
     boolean checkProgress() {
-        long bytes = sentBytes() + receivedAndWrittenBytes - writtenBytes;
+        long bytes = sentBytes() + receivedBytes;
         if (bytes - bytesAtLastProgress < PROGRESS_BYTES_MIN) {
             return false;
         }
