@@ -345,23 +345,12 @@ final class LinearizationSearch<S, I, O> {
     }
 
     /** The lookup key of a configuration. It omits the used open operations. */
-    private static final class Configuration<S> {
-        private final int explained;
-        private final long[] placed;
-        private final S state;
-        private final int hash;
-
-        private Configuration(int explained, long[] placed, S state) {
-            this.explained = explained;
-            this.placed = placed;
-            this.state = state;
-            this.hash = 31 * (31 * explained + Arrays.hashCode(placed)) + state.hashCode();
-        }
+    @SuppressWarnings("ArrayRecordComponent") // equals and hashCode use the content
+    private record Configuration<S>(int explained, long[] placed, S state) {
 
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Configuration<?> that
-                    && hash == that.hash
                     && explained == that.explained
                     && Arrays.equals(placed, that.placed)
                     && state.equals(that.state);
@@ -369,7 +358,7 @@ final class LinearizationSearch<S, I, O> {
 
         @Override
         public int hashCode() {
-            return hash;
+            return 31 * (31 * explained + Arrays.hashCode(placed)) + state.hashCode();
         }
     }
 }

@@ -125,9 +125,8 @@ public final class RunReport {
         EventTimeline timeline = new EventTimeline(window);
         SpaceTimeDiagram diagram = new SpaceTimeDiagram(timeline, result.violation());
         Markup out = Markup.page();
-        String failure = result.isGood()
-                ? ""
-                : result.isUndecided() ? "undecided" : requireViolation().property();
+        Judges.Violation violation = result.violation();
+        String failure = violation != null ? violation.property() : result.isUndecided() ? "undecided" : "";
         out.element("title", "seed " + result.seed() + (failure.isEmpty() ? "" : ": " + failure));
         out.open("style").raw(resource("report.css")).raw(Legend.colourRules()).close();
         out.close().newLine();
@@ -151,32 +150,26 @@ public final class RunReport {
         return out.close().close().newLine().toString();
     }
 
-    private Judges.Violation requireViolation() {
-        return Objects.requireNonNull(result.violation());
-    }
-
     private void writeSummary(Markup out, Recording.Window window) {
         out.open("h1").text("Seed " + result.seed() + " ");
-        String verdict = result.isGood()
-                ? "every property held"
-                : result.isUndecided()
-                        ? "undecided"
-                        : "violates " + requireViolation().property();
+        Judges.Violation violation = result.violation();
+        String verdict = violation != null
+                ? "violates " + violation.property()
+                : result.isUndecided() ? "undecided" : "every property held";
         out.element("span", verdict, "class", result.isGood() ? "good" : "bad")
                 .close()
                 .newLine();
         if (result.undecided() != null) {
             out.element("pre", result.undecided(), "class", "explanation").newLine();
         }
-        if (result.violation() != null) {
-            String when = "at " + Markup.millis(requireViolation().atMicros()) + " ms of virtual time";
+        if (violation != null) {
+            String when = "at " + Markup.millis(violation.atMicros()) + " ms of virtual time";
             out.open("p")
                     .text(when + ", ")
                     .element("a", "in the picture", "href", "#violation")
                     .text(":")
                     .close();
-            out.element("pre", requireViolation().explanation(), "class", "explanation")
-                    .newLine();
+            out.element("pre", violation.explanation(), "class", "explanation").newLine();
         }
         if (original != null) {
             String note = "Seed " + original.seed + " failed first. The simulator then looked for the same violation"

@@ -89,14 +89,10 @@ public final class EventLog {
         Set<String> keptNames =
                 new TreeSet<>(kept.stream().map(EventSegment::name).toList());
         for (String name : storage.list()) {
-            if (name.startsWith(EventSegment.NAME_PREFIX) && isOwnName(name) && !keptNames.contains(name)) {
+            if (name.matches(EventSegment.NAME_PREFIX + "[1-9][0-9]*") && !keptNames.contains(name)) {
                 storage.delete(name);
             }
         }
-    }
-
-    private static boolean isOwnName(String name) {
-        return name.substring(EventSegment.NAME_PREFIX.length()).matches("[1-9][0-9]*");
     }
 
     private boolean isIntact(EventFile file, BiConsumer<String, IOException> onLost) throws IOException {

@@ -48,20 +48,14 @@ final class SimulatedConnection {
     private Ballot reportedLeader;
     private boolean closed;
 
-    SimulatedConnection(
-            SimulatedSession client,
-            ClientSession session,
-            SimulatedCluster cluster,
-            SimulatedNode node,
-            SimulatedProcess process,
-            SplittableRandom random) {
+    SimulatedConnection(SimulatedSession client, SimulatedNode node, SimulatedProcess process) {
         this.client = client;
-        this.session = session;
-        this.cluster = cluster;
+        this.session = client.session;
+        this.cluster = client.cluster;
         this.scheduler = cluster.scheduler();
         this.node = node;
         this.process = process;
-        this.random = random;
+        this.random = client.random;
         this.reportedLeader = process.leader();
     }
 

@@ -50,10 +50,10 @@ final class SimulatedSession implements ClientSession.Port {
     private static final int BYTES_MAX = 1 << 20;
     private static final NodeLimits NODE_LIMITS = new NodeLimits(WINDOW_MAX, BYTES_MAX, 1, BYTES_MAX, BYTES_MAX);
 
-    private final SimulatedCluster cluster;
+    final SimulatedCluster cluster;
     private final VirtualTimeScheduler scheduler;
-    private final SplittableRandom random;
-    private final ClientSession session;
+    final SplittableRandom random;
+    final ClientSession session;
     private final long sessionTimeoutMillis;
     private final boolean hasRejections;
 
@@ -159,7 +159,7 @@ final class SimulatedSession implements ClientSession.Port {
             SimulatedNode node = cluster.drawNode(random);
             SimulatedProcess process = node.process();
             if (process != null && !mustAvoid(node)) {
-                connection = new SimulatedConnection(this, session, cluster, node, process, random);
+                connection = new SimulatedConnection(this, node, process);
                 session.onHomeConnected(NODE_LIMITS, nowMillis());
             }
         }

@@ -18,7 +18,4 @@ public record EnvironmentFaults(SimulatedCluster cluster, FaultScheduler faultSc
     private void change() {
         cluster.conditions().draw(cluster.config(), faultScheduler);
     }
-
-    @Override
-    public void end() {}
 }

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /** Decides which of the fault classes of a {@link FaultPlan} one run has. */
-public final class FaultDraws {
+public record FaultDraws(Set<FaultClass> possible, Set<FaultClass> certain) {
 
     private static final int SNAPSHOT_DAMAGE_PERCENT = 40;
 
@@ -21,14 +21,6 @@ public final class FaultDraws {
 
     static {
         GENERAL_CLASSES.removeAll(SNAPSHOT_DAMAGE_CLASSES);
-    }
-
-    private final Set<FaultClass> possible;
-    private final Set<FaultClass> certain;
-
-    public FaultDraws(FaultPlan plan) {
-        this.possible = plan.possible();
-        this.certain = plan.certain();
     }
 
     /**

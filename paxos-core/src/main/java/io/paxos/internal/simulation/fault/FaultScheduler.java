@@ -18,7 +18,7 @@ public final class FaultScheduler {
         void begin();
 
         /** Reverts the faults that are reversible. */
-        void end();
+        default void end() {}
     }
 
     private final VirtualTimeScheduler scheduler;

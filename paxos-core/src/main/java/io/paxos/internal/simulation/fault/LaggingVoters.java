@@ -22,13 +22,9 @@ final class LaggingVoters {
     private final Consumer<IntendedChange> operator;
     private final NodeIsolation isolation;
 
-    LaggingVoters(
-            SimulatedCluster cluster,
-            FaultScheduler faultScheduler,
-            RandomChanges changes,
-            Consumer<IntendedChange> operator) {
-        this.cluster = cluster;
-        this.faultScheduler = faultScheduler;
+    LaggingVoters(RandomChanges changes, Consumer<IntendedChange> operator) {
+        this.cluster = changes.cluster;
+        this.faultScheduler = changes.faultScheduler;
         this.changes = changes;
         this.operator = operator;
         this.isolation = new NodeIsolation(cluster, FIRST_PARTITION_ID);

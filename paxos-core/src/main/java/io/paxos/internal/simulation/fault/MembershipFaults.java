@@ -45,8 +45,8 @@ public final class MembershipFaults implements FaultScheduler.Fault {
         this.faultScheduler = new FaultScheduler(cluster, "operators");
         this.console = new OperatorConsole(cluster);
         this.changes = new RandomChanges(cluster, faultScheduler);
-        this.missedReversals = new MissedReversals(cluster, faultScheduler, changes, this::pursueOnce);
-        this.laggingVoters = new LaggingVoters(cluster, faultScheduler, changes, this::pursueOnce);
+        this.missedReversals = new MissedReversals(changes, this::pursueOnce);
+        this.laggingVoters = new LaggingVoters(changes, this::pursueOnce);
         // A change takes effect only after alpha further slots, which an idle leader fills with no-ops. With a large
         // alpha, operators pause longer between changes, so that the run stays fast.
         this.pauseMillisMax =

@@ -39,13 +39,9 @@ final class MissedReversals {
     /** The version on which the last requested reversal is based. */
     private long reversedVersion;
 
-    MissedReversals(
-            SimulatedCluster cluster,
-            FaultScheduler faultScheduler,
-            RandomChanges changes,
-            Consumer<IntendedChange> operator) {
-        this.cluster = cluster;
-        this.faultScheduler = faultScheduler;
+    MissedReversals(RandomChanges changes, Consumer<IntendedChange> operator) {
+        this.cluster = changes.cluster;
+        this.faultScheduler = changes.faultScheduler;
         this.changes = changes;
         this.operator = operator;
         this.isolation = new NodeIsolation(cluster, FIRST_PARTITION_ID);

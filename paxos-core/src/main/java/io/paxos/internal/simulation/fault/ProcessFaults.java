@@ -31,9 +31,6 @@ record ProcessFaults(SimulatedCluster cluster, FaultScheduler faultScheduler) im
         faultScheduler.repeat(FaultClass.CLOCK_JUMPS, 500, this::jumpClock);
     }
 
-    @Override
-    public void end() {}
-
     private SimulatedNode randomNode() {
         return faultScheduler.oneOf(cluster.nodes());
     }

@@ -20,8 +20,8 @@ final class RandomChanges {
 
     private static final int TRIES = 20;
 
-    private final SimulatedCluster cluster;
-    private final FaultScheduler faultScheduler;
+    final SimulatedCluster cluster;
+    final FaultScheduler faultScheduler;
     private final boolean flexibleQuorums;
 
     RandomChanges(SimulatedCluster cluster, FaultScheduler faultScheduler) {

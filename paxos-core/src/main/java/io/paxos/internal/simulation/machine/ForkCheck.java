@@ -63,7 +63,7 @@ final class ForkCheck {
     private void forkDuring(String method, Runnable call) {
         commitSome();
         Path fork = subject.stores().newDirectory();
-        store.runDuring(method, call, () -> files.fork(fork));
+        store.runDuring(method, call, running -> files.fork(fork));
         store.verify(fork, originOf(", during " + method));
     }
 

@@ -124,11 +124,7 @@ final class StoreUnderTest {
     }
 
     /** Makes a call on another thread, runs the code on this one meanwhile, and waits for the end of both. */
-    void runDuring(String method, Runnable action, Runnable meanwhile) {
-        runDuring(method, action, call -> meanwhile.run());
-    }
-
-    private void runDuring(String method, Runnable action, Consumer<BackgroundCall> meanwhile) {
+    void runDuring(String method, Runnable action, Consumer<BackgroundCall> meanwhile) {
         BackgroundCall call = BackgroundCall.start("paxos-check-snapshot", action);
         boolean hasEnded;
         try {

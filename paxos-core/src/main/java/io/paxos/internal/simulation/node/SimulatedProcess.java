@@ -688,7 +688,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
 
     @Override
     public void queueSnapshotTask(SnapshotTask task) {
-        snapshots.add(task);
+        snapshots.queue(task);
     }
 
     @Nullable

@@ -43,7 +43,8 @@ final class SimulatedSnapshots implements SnapshotTasks.Owner {
         this.cluster = cluster;
     }
 
-    void add(SnapshotTask task) {
+    @Override
+    public void queue(SnapshotTask task) {
         queuedBytes += bytesOf(task);
         queue.add(task);
         scheduleNext();
@@ -120,11 +121,6 @@ final class SimulatedSnapshots implements SnapshotTasks.Owner {
     /** Returns how many bytes of a received snapshot are waiting to be stored. */
     long queuedBytes() {
         return queuedBytes;
-    }
-
-    @Override
-    public void queue(SnapshotTask task) {
-        add(task);
     }
 
     /** A real node survives any failure of a snapshot. A run fails unless the disk is the cause, to reveal the bug. */

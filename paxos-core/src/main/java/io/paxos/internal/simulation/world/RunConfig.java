@@ -16,6 +16,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.VoterSet;
 import io.paxos.simulation.FaultClass;
+import io.paxos.simulation.FaultPlan;
 import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Arrays;
@@ -90,7 +91,8 @@ public final class RunConfig {
         this.upgrades = overrides.upgrades();
         boolean defaults = overrides.nodeDefaults();
         this.options = options;
-        FaultDraws draws = new FaultDraws(options.faults());
+        FaultPlan plan = options.faults();
+        FaultDraws draws = new FaultDraws(plan.possible(), plan.certain());
         this.faults = draws.draw(random, separateRandom);
         this.voterCount = random.nextInt(options.nodesMin(), options.nodesMax() + 1);
         this.quorums =
