@@ -52,8 +52,8 @@ final class SchemaState {
 
     private WrittenKeys createTriggers(TableHashes hashes) throws SQLException {
         hashes.createTriggers();
-        writer.exhaustedIds().watch(writer);
-        return new WrittenKeys(writer, hashes.tables(), keys);
+        writer.exhaustedIds.watch(writer);
+        return new WrittenKeys(writer, hashes.tables, keys);
     }
 
     private static void requireKnown(SqliteRow stored, Schema schema) throws IOException {
@@ -79,7 +79,7 @@ final class SchemaState {
             if (statement.isDrop()) {
                 drop(writer, statement);
             } else if (statement.changesRows()) {
-                writer.exhaustedIds().watch(writer);
+                writer.exhaustedIds.watch(writer);
                 writer.visit(statement.text(), ignored -> {});
                 writer.dropTemporaryObjects();
             } else {

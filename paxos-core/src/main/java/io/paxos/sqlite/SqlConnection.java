@@ -28,7 +28,7 @@ final class SqlConnection implements AutoCloseable {
     /** The least recently used statement comes first. A running statement is absent. */
     private final Map<String, PreparedStatement> prepared = new LinkedHashMap<>();
 
-    private final ExhaustedIds exhaustedIds = new ExhaustedIds();
+    final ExhaustedIds exhaustedIds = new ExhaustedIds();
 
     /** Null while the connection has SQLite's own functions. */
     private @Nullable DeterministicFunctions functions;
@@ -88,10 +88,6 @@ final class SqlConnection implements AutoCloseable {
         } catch (SQLException refused) {
             return refused.getErrorCode() == SqlErrors.SQLITE_ERROR;
         }
-    }
-
-    ExhaustedIds exhaustedIds() {
-        return exhaustedIds;
     }
 
     /** Commits, and begins the next transaction. */

@@ -51,7 +51,7 @@ final class SqlErrors {
 
     /** Returns whether the connection's last statement has met an error of the data, and the transaction continues. */
     static boolean isOfData(SQLException error, SqlConnection connection) {
-        boolean lackedId = connection.exhaustedIds().wasMet();
+        boolean lackedId = connection.exhaustedIds.wasMet();
         return connection.isInTransaction()
                 && (isAlwaysOfData(error)
                         || (has(error, SQLiteErrorCode.SQLITE_FULL) && lackedId)

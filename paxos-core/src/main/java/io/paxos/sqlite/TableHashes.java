@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  */
 final class TableHashes {
     private final SqlConnection connection;
-    private final List<StoredTable> tables;
+    final List<StoredTable> tables;
     private final List<String> changeQueries;
 
     /** The sum of the tables without an identity, at the last {@link #takeChange}. */
@@ -35,10 +35,6 @@ final class TableHashes {
         this.tables = StoredTable.allIn(connection);
         this.changeQueries =
                 IntStream.range(0, tables.size()).mapToObj(this::changeQuery).toList();
-    }
-
-    List<StoredTable> tables() {
-        return tables;
     }
 
     /** Reads all rows, and returns their sum. */

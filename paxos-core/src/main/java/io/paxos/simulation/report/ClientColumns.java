@@ -22,7 +22,7 @@ final class ClientColumns {
 
     private final List<Placed> placements = new ArrayList<>();
     private final Map<Integer, Integer> firstColumns = new TreeMap<>();
-    private final int count;
+    final int count;
     private int omittedCount;
 
     ClientColumns(List<EventTimeline.Request> requests, long lastMicros) {
@@ -61,10 +61,6 @@ final class ClientColumns {
         return busyUntil.size();
     }
 
-    int count() {
-        return count;
-    }
-
     void drawHeader(PageLayout page, Markup head) {
         firstColumns.forEach(
                 (client, column) -> head.label("c" + client, "col", page.columnX(column) + 5.5, 17, "middle"));
@@ -86,7 +82,7 @@ final class ClientColumns {
         TraceEvent.ClientAnswered answered = request.answered();
         TraceEvent.Executed execution = request.execution();
         double top = scale.y(request.invoked().atMicros());
-        double bottom = answered == null ? scale.bottom() : scale.y(answered.atMicros());
+        double bottom = answered == null ? scale.bottom : scale.y(answered.atMicros());
         String outcome = answered == null
                 ? "open"
                 : switch (answered.answer()) {

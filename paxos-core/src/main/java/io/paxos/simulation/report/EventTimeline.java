@@ -56,14 +56,21 @@ final class EventTimeline {
             TraceEvent.@Nullable Executed execution) {}
 
     private final TreeSet<NodeId> nodes = new TreeSet<>();
-    private final TreeSet<Long> times = new TreeSet<>();
-    private final List<ProcessSpan> processes = new ArrayList<>();
-    private final List<LeadershipSpan> leaderships = new ArrayList<>();
-    private final List<PartitionSpan> partitions = new ArrayList<>();
-    private final List<Flight> flights = new ArrayList<>();
-    private final List<Request> requests = new ArrayList<>();
-    private final List<TraceEvent> points = new ArrayList<>();
-    private final TreeSet<Ballot> ballots = new TreeSet<>();
+
+    /** The times of the window's events. */
+    final TreeSet<Long> times = new TreeSet<>();
+
+    final List<ProcessSpan> processes = new ArrayList<>();
+    final List<LeadershipSpan> leaderships = new ArrayList<>();
+    final List<PartitionSpan> partitions = new ArrayList<>();
+    final List<Flight> flights = new ArrayList<>();
+    final List<Request> requests = new ArrayList<>();
+
+    /** The events that {@link EventMarks} draws as single symbols. */
+    final List<TraceEvent> points = new ArrayList<>();
+
+    /** The ballots of all leaders, ascending. */
+    final TreeSet<Ballot> ballots = new TreeSet<>();
 
     private final Map<NodeId, Long> upSince = new TreeMap<>();
     private final Map<NodeId, TraceEvent.LeaderChanged> leaders = new TreeMap<>();
@@ -72,8 +79,8 @@ final class EventTimeline {
     private final Set<Long> endedMessages = new TreeSet<>();
     private final Map<Long, TraceEvent.ClientInvoked> openOperations = new TreeMap<>();
     private final Map<Long, TraceEvent.Executed> firstExecutions = new TreeMap<>();
-    private final long firstMicros;
-    private final long lastMicros;
+    final long firstMicros;
+    final long lastMicros;
 
     EventTimeline(Recording.Window window) {
         List<TraceEvent> events = window.events();
@@ -208,48 +215,5 @@ final class EventTimeline {
     /** Returns the nodes that appear in any event, ascending. */
     List<NodeId> nodes() {
         return new ArrayList<>(nodes);
-    }
-
-    /** Returns the times of the window's events. */
-    Set<Long> times() {
-        return times;
-    }
-
-    long firstMicros() {
-        return firstMicros;
-    }
-
-    long lastMicros() {
-        return lastMicros;
-    }
-
-    List<ProcessSpan> processes() {
-        return processes;
-    }
-
-    List<LeadershipSpan> leaderships() {
-        return leaderships;
-    }
-
-    List<PartitionSpan> partitions() {
-        return partitions;
-    }
-
-    List<Flight> flights() {
-        return flights;
-    }
-
-    List<Request> requests() {
-        return requests;
-    }
-
-    /** Returns the events that {@link EventMarks} draws as single symbols. */
-    List<TraceEvent> points() {
-        return points;
-    }
-
-    /** Returns the ballots of all leaders, ascending. */
-    Set<Ballot> ballots() {
-        return ballots;
     }
 }

@@ -29,7 +29,7 @@ final class Legend {
                     .k-%1$s text { fill: %2$s; }
                     .k-%1$s .head { marker-end: url(#h-%1$s); }
                     .k-%1$s .cross { stroke: #e00020; }
-                    """.formatted(kind.title(), kind.colour()));
+                    """.formatted(kind.title(), kind.colour));
         }
         return style.toString();
     }

@@ -65,9 +65,9 @@ enum MessageStyle {
 
     private static final int TEXT_LENGTH_MAX = 600;
 
-    private final Class<? extends Message> type;
-    private final String family;
-    private final String colour;
+    final Class<? extends Message> type;
+    final String family;
+    final String colour;
 
     MessageStyle(Class<? extends Message> type, String family, String colour) {
         this.type = type;
@@ -82,21 +82,9 @@ enum MessageStyle {
                 .orElseThrow(() -> new IllegalArgumentException("no style for a message of " + message.getClass()));
     }
 
-    Class<? extends Message> type() {
-        return type;
-    }
-
     /** Returns the name of the type, such as {@code Prepare}. */
     String title() {
         return type.getSimpleName();
-    }
-
-    String family() {
-        return family;
-    }
-
-    String colour() {
-        return colour;
     }
 
     /** Returns the label of an arrow; empty for frequent or minor messages. */

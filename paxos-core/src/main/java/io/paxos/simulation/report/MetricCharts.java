@@ -79,8 +79,8 @@ final class MetricCharts {
     }
 
     private void drawBackground(Markup out, double axisMax) {
-        double from = x(timeline.firstMicros());
-        double width = Math.max(1, x(timeline.lastMicros()) - from);
+        double from = x(timeline.firstMicros);
+        double width = Math.max(1, x(timeline.lastMicros) - from);
         out.leaf("rect", "class", "drawn", "x", from, "y", TOP, "width", width, "height", BOTTOM - TOP);
         for (int i = 0; i <= 2; i++) {
             double y = BOTTOM - i * (BOTTOM - TOP) / 2;

@@ -216,21 +216,21 @@ public final class RunReport {
     /** Writes the legend, with the number of messages of each type. */
     private static void writeLegend(Markup out, EventTimeline timeline) {
         Map<MessageStyle, Integer> counts = new TreeMap<>();
-        for (EventTimeline.Flight flight : timeline.flights()) {
+        for (EventTimeline.Flight flight : timeline.flights) {
             counts.merge(Legend.styleOf(flight), 1, Integer::sum);
         }
         out.open("div", "id", "legend");
         String family = "";
         List<MessageStyle> styles = new ArrayList<>(counts.keySet());
-        List<String> families = styles.stream().map(MessageStyle::family).toList();
-        styles.sort(Comparator.comparingInt(style -> families.indexOf(style.family())));
+        List<String> families = styles.stream().map(style -> style.family).toList();
+        styles.sort(Comparator.comparingInt(style -> families.indexOf(style.family)));
         for (MessageStyle style : styles) {
-            if (!style.family().equals(family)) {
+            if (!style.family.equals(family)) {
                 out.raw(family.isEmpty() ? "" : "</span>").raw("<span class=\"family\">");
-                family = style.family();
+                family = style.family;
                 out.element("b", family);
             }
-            Legend.drawCheckbox(out, style.title(), style.title() + " " + counts.get(style), style.colour());
+            Legend.drawCheckbox(out, style.title(), style.title() + " " + counts.get(style), style.colour);
         }
         out.raw(family.isEmpty() ? "" : "</span>");
         Legend.drawFixedEntries(out);
@@ -238,7 +238,7 @@ public final class RunReport {
     }
 
     private static void writeNotices(Markup out, Recording.Window window, EventTimeline timeline) {
-        String period = Markup.millis(timeline.firstMicros()) + " to " + Markup.millis(timeline.lastMicros()) + " ms";
+        String period = Markup.millis(timeline.firstMicros) + " to " + Markup.millis(timeline.lastMicros) + " ms";
         long total = window.events().size() + window.leftOutBefore() + window.leftOutAfter();
         String drawn = window.events().size() + " of " + total + " events are drawn (" + period + "); ";
         if (window.leftOutBefore() > 0) {

@@ -42,16 +42,16 @@ final class SpaceTimeDiagram {
     SpaceTimeDiagram(EventTimeline timeline, Judges.@Nullable Violation violation) {
         this.timeline = timeline;
         this.violation = violation;
-        this.clients = new ClientColumns(timeline.requests(), timeline.lastMicros());
-        this.page = new PageLayout(timeline.nodes(), clients.count());
-        TreeSet<Long> times = new TreeSet<>(timeline.times());
-        if (violation != null && violation.atMicros() >= timeline.firstMicros()) {
+        this.clients = new ClientColumns(timeline.requests, timeline.lastMicros);
+        this.page = new PageLayout(timeline.nodes(), clients.count);
+        TreeSet<Long> times = new TreeSet<>(timeline.times);
+        if (violation != null && violation.atMicros() >= timeline.firstMicros) {
             times.add(violation.atMicros());
         }
         Set<Long> labeled = new TreeSet<>();
-        timeline.points().stream().filter(EventMarks::needsLabel).forEach(event -> labeled.add(event.atMicros()));
+        timeline.points.stream().filter(EventMarks::needsLabel).forEach(event -> labeled.add(event.atMicros()));
         this.scale = new TimeScale(times, labeled, PageLayout.TOP);
-        for (Ballot ballot : timeline.ballots()) {
+        for (Ballot ballot : timeline.ballots) {
             colours.put(ballot, BALLOT_COLOURS[colours.size() % BALLOT_COLOURS.length]);
         }
     }
@@ -73,29 +73,27 @@ final class SpaceTimeDiagram {
         // The foreground is laid out first and drawn last, so that its labels take precedence.
         Markup foreground = new Markup();
         EventMarks marks = new EventMarks(page, scale, labels, foreground);
-        timeline.points().stream().filter(EventMarks::needsLabel).forEach(marks::draw);
-        timeline.leaderships().forEach(leadership -> leaderLabel(leadership, foreground));
+        timeline.points.stream().filter(EventMarks::needsLabel).forEach(marks::draw);
+        timeline.leaderships.forEach(leadership -> leaderLabel(leadership, foreground));
         violation(foreground);
-        double height = Math.max(scale.bottom(), labels.lowestBaseline()) + 40;
+        double height = Math.max(scale.bottom, labels.lowestBaseline()) + 40;
         String box = "0 0 " + point(page.width(), height);
         out.openSvg("id", "diagram", "width", page.width(), "height", height, "viewBox", box);
         arrowHeads();
         axis();
-        timeline.partitions().forEach(this::partition);
+        timeline.partitions.forEach(this::partition);
         dottedLanes();
-        timeline.processes().forEach(this::solidLane);
-        timeline.leaderships().forEach(this::leadership);
+        timeline.processes.forEach(this::solidLane);
+        timeline.leaderships.forEach(this::leadership);
         MessageArrows arrows = new MessageArrows(page, scale, labels, out);
-        List<EventTimeline.Flight> flights = new ArrayList<>(timeline.flights());
+        List<EventTimeline.Flight> flights = new ArrayList<>(timeline.flights);
         flights.sort(Comparator.comparingInt(SpaceTimeDiagram::layer));
         for (EventTimeline.Flight flight : flights) {
             arrows.draw(flight);
             out.newLine();
         }
         EventMarks unlabeledMarks = new EventMarks(page, scale, labels, out);
-        timeline.points().stream()
-                .filter(event -> !EventMarks.needsLabel(event))
-                .forEach(unlabeledMarks::draw);
+        timeline.points.stream().filter(event -> !EventMarks.needsLabel(event)).forEach(unlabeledMarks::draw);
         clients.draw(page, scale, out);
         out.raw(foreground.toString());
         return out.close().toString();
@@ -107,13 +105,13 @@ final class SpaceTimeDiagram {
         if (flight.end() instanceof TraceEvent.MessageDropped) {
             return 2;
         }
-        return sent != null && MessageStyle.of(sent.message()).family().equals("leading") ? 0 : 1;
+        return sent != null && MessageStyle.of(sent.message()).family.equals("leading") ? 0 : 1;
     }
 
     private void arrowHeads() {
         out.open("defs");
         for (MessageStyle style : MessageStyle.values()) {
-            out.raw(ARROW_HEAD.formatted(style.title(), style.colour()));
+            out.raw(ARROW_HEAD.formatted(style.title(), style.colour));
         }
         out.raw("<pattern id=\"hatch\" width=\"6\" height=\"6\" patternUnits=\"userSpaceOnUse\">"
                 + "<path d=\"M0 6 L6 0\" stroke=\"#888\" stroke-width=\"1\"/></pattern>");
@@ -168,7 +166,7 @@ final class SpaceTimeDiagram {
     private void dottedLanes() {
         for (NodeId node : timeline.nodes()) {
             String x = number(page.laneX(node));
-            out.path("gap", "M" + x + " " + number(PageLayout.TOP) + " V" + number(scale.bottom()));
+            out.path("gap", "M" + x + " " + number(PageLayout.TOP) + " V" + number(scale.bottom));
         }
         out.newLine();
     }

@@ -19,7 +19,7 @@ final class TimeScale {
     private static final double STEP_FOR_ONE_MILLISECOND = 8;
 
     private final NavigableMap<Long, Double> yByMicros = new TreeMap<>();
-    private final double bottomY;
+    final double bottom;
 
     /**
      * @param times the times of all events to draw, in microseconds
@@ -37,7 +37,7 @@ final class TimeScale {
             yByMicros.put(time, y);
             previous = time;
         }
-        this.bottomY = y;
+        this.bottom = y;
     }
 
     /** Returns the position of a time, clamped to the drawn range. */
@@ -45,17 +45,13 @@ final class TimeScale {
         var earlier = yByMicros.floorEntry(micros);
         var later = yByMicros.ceilingEntry(micros);
         if (earlier == null) {
-            return later == null ? bottomY : later.getValue();
+            return later == null ? bottom : later.getValue();
         }
         if (later == null || later.getKey().equals(earlier.getKey())) {
             return earlier.getValue();
         }
         double fraction = (double) (micros - earlier.getKey()) / (later.getKey() - earlier.getKey());
         return earlier.getValue() + fraction * (later.getValue() - earlier.getValue());
-    }
-
-    double bottom() {
-        return bottomY;
     }
 
     /** Returns event times for the axis labels, at least {@code distance} pixels apart. */

@@ -38,7 +38,7 @@ final class EventMutants {
                                 "EventsTest#everyReplicaHasEachEventOnceAcrossSnapshotsAndRestarts",
                                 "the recorded runs with stores have no readers"),
                 Mutant.of("events-trimmed-early", "R9", "a trim deletes a file that retained slots need")
-                        .in(LOG, "segments.get(count).lastSlot() <= floor", "segments.get(count).firstSlot() <= floor")
+                        .in(LOG, "segments.get(count).lastSlot() <= floor", "segments.get(count).firstSlot <= floor")
                         .caughtBy(
                                 LOG_TEST + "aTrimKeepsTheFileThatItsFloorSplits", "a floor rarely lies inside a file"));
     }

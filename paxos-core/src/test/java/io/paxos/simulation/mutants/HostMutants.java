@@ -115,7 +115,7 @@ final class HostMutants {
                                 "M10",
                                 "a replacement ends, and replaces no refused replica")
                         .in("ReplicaCondition", "isOrdered && isUnusable", "false")
-                        .in("HostReports", "!local.condition().needsProof()", "true")
+                        .in("HostReports", "!local.condition.needsProof()", "true")
                         .thatStalls(),
                 Mutant.of("incomplete-change-settled", "M10", "an old voter is deleted before the change is complete")
                         .in("HostReports", "history.isComplete() && history.current()", "history.current()"),
@@ -127,7 +127,7 @@ final class HostMutants {
                 Mutant.of("unnamed-directory-adopts", "S18", "a directory adopts a founding that does not name it")
                         .in(STEP, "log.founding().membership().isVoter(owner.member()) ? ADOPT : RUN", "ADOPT"),
                 Mutant.of("restore-skips-a-replica", "M9", "a host confirms a stop while its replica still runs")
-                        .in("HostReports", "if (local.isAbsent()) {", "if (local.group() > 0) {")
+                        .in("HostReports", "if (local.isAbsent()) {", "if (local.group > 0) {")
                         .caughtBy(
                                 "HostCrashTest#aHostConfirmsAStopOnlyAfterItsReplicaIsDurablyKept",
                                 "the replica stops before a simulated restore ends"),

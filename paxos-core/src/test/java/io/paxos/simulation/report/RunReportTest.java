@@ -77,7 +77,7 @@ class RunReportTest {
     void eachKindOfMessageHasALook() {
         Set<Class<?>> looks = new HashSet<>();
         for (MessageStyle style : MessageStyle.values()) {
-            looks.add(style.type());
+            looks.add(style.type);
         }
         assertEquals(new HashSet<Class<?>>(Arrays.asList(Message.class.getPermittedSubclasses())), looks);
     }

@@ -130,12 +130,12 @@ final class DormancySteps {
     }
 
     private void activate(LocalReplica replica) {
-        active.put(replica.group(), replica);
+        active.put(replica.group, replica);
     }
 
     /** Starts a dormant replica if it is needed, and forgets its row after that start. */
     void follow(LocalReplica replica, Placement placement, long nowMillis) {
-        DormantReplicas.Entry entry = dormant.entryOf(replica.group());
+        DormantReplicas.Entry entry = dormant.entryOf(replica.group);
         if (entry == null
                 || (replica.hasPendingStep()
                         && (replica.isDormant() || replica.problem().isEmpty()))) {
@@ -214,7 +214,7 @@ final class DormancySteps {
         for (int i = 0; i < Math.min(SWEPT_REPLICAS, replicas.size()) && steps < PENDING_STEPS_MAX; i++) {
             LocalReplica replica = Objects.requireNonNullElse(replicas.higherEntry(lastSwept), replicas.firstEntry())
                     .getValue();
-            lastSwept = replica.group();
+            lastSwept = replica.group;
             Row row = active.containsKey(lastSwept) ? null : rowIfUnused(replica, placement, nowMillis);
             if (row != null && needsNothing(row, placement) && !(row.leads() && dormant.hasRunningPeer(row))) {
                 steps++;
@@ -225,8 +225,8 @@ final class DormancySteps {
 
     private @Nullable Row rowIfUnused(LocalReplica replica, Placement placement, long nowMillis) {
         HostedNode node = replica.node();
-        IdleState idle = work.ports().idleStateOf(replica.group());
-        GroupRecord group = placement.groups().get(replica.group());
+        IdleState idle = work.ports().idleStateOf(replica.group);
+        GroupRecord group = placement.groups().get(replica.group);
         ReplicaDirectory directory = replica.directory();
         if (node == null || idle == null || group == null || directory == null || directory.owner() == null) {
             return null;

@@ -116,7 +116,7 @@ public final class HostAgent {
             if (settings.isWitness() && owner != null && !owner.member().isWitness()) {
                 throw new JournalException(
                         JournalException.Kind.FOREIGN,
-                        root + " holds the state of group " + replica.group() + ", and cannot start as a witness;"
+                        root + " holds the state of group " + replica.group + ", and cannot start as a witness;"
                                 + " a change of role needs a drain, and a new directory");
             }
         }
@@ -249,10 +249,10 @@ public final class HostAgent {
         for (LocalReplica replica : active.values()) {
             replica.collect(nowMillis);
             dormancy.follow(replica, placement, nowMillis);
-            if (replica.condition().hasFailed() && placement.replicaOf(replica.group(), self) != null) {
-                failed.add(replica.group());
+            if (replica.condition.hasFailed() && placement.replicaOf(replica.group, self) != null) {
+                failed.add(replica.group);
             } else {
-                failed.remove(replica.group());
+                failed.remove(replica.group);
             }
             incoming += replica.isIncoming() ? 1 : 0;
             starting += replica.isStarting(nowMillis) ? 1 : 0;
@@ -265,7 +265,7 @@ public final class HostAgent {
             }
             boolean wasIncoming = replica.isIncoming();
             boolean mayCatchUp = incoming < settings.incomingReplicasMax()
-                    && !(replica.isAbsent() && usage.mustWait(placement, replica.group()));
+                    && !(replica.isAbsent() && usage.mustWait(placement, replica.group));
             replica.advance(placement, nowMillis, isPlacementRecent, mayCatchUp, random);
             incoming += replica.isIncoming() && !wasIncoming ? 1 : 0;
         }
@@ -275,10 +275,10 @@ public final class HostAgent {
     private boolean forgetIfUnused(LocalReplica replica, Placement placement) {
         boolean isUnused = replica.isAbsent()
                 && !replica.awaitsAssignment(placement)
-                && placement.replicaOf(replica.group(), self) == null;
+                && placement.replicaOf(replica.group, self) == null;
         if (isUnused) {
-            replicas.remove(replica.group());
-            ports.onProblem(replica.group(), "");
+            replicas.remove(replica.group);
+            ports.onProblem(replica.group, "");
         }
         return isUnused;
     }
@@ -287,9 +287,9 @@ public final class HostAgent {
     private boolean leadGroup(LocalReplica replica, Placement placement, HostReports reports, long nowMillis) {
         HostedNode node = replica.node();
         LeaderView leader = node == null ? null : viewOf(node.status());
-        GroupRecord group = leader == null ? null : placement.groups().get(replica.group());
+        GroupRecord group = leader == null ? null : placement.groups().get(replica.group);
         if (node == null || leader == null || group == null || !isSameLog(group.log(), leader)) {
-            spreading.onNotLeading(replica.group());
+            spreading.onNotLeading(replica.group);
             return false;
         }
         reports.addLeader(group, leader);

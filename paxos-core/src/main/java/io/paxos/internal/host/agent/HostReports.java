@@ -47,8 +47,8 @@ final class HostReports {
     }
 
     void addReplica(LocalReplica local) {
-        GroupRecord group = placement.groups().get(local.group());
-        ReplicaRecord replica = placement.replicaOf(local.group(), self);
+        GroupRecord group = placement.groups().get(local.group);
+        ReplicaRecord replica = placement.replicaOf(local.group, self);
         if (group == null || replica == null) {
             return;
         }
@@ -72,8 +72,7 @@ final class HostReports {
             HostRecord host = placement.hosts().get(self);
             holdsAllVotes &=
                     isCurrent && !group.hasLostVote(self) && host != null && local.isCheckedAfter(host.replaceOrder());
-            holdsAllVotes &=
-                    group.phase() != Phase.RUNNING || !local.condition().needsProof();
+            holdsAllVotes &= group.phase() != Phase.RUNNING || !local.condition.needsProof();
             addHolds(group, assignment, replica, local.node());
         }
     }

@@ -97,8 +97,8 @@ final class HostSplits {
         if (node == null) {
             return false;
         }
-        GroupRange applied = collectFork(replica.group(), node);
-        GroupRecord group = placement.groups().get(replica.group());
+        GroupRange applied = collectFork(replica.group, node);
+        GroupRecord group = placement.groups().get(replica.group);
         GroupRange wanted = group == null ? null : group.range();
         GroupRecord.Log log = group == null ? null : group.log();
         if (wanted == null || log == null || (applied != null && applied.version() >= wanted.version())) {
@@ -193,14 +193,14 @@ final class HostSplits {
 
     /** Begins the replica's next step as a child. Returns false if its ordinary steps must wait. */
     boolean advanceChild(LocalReplica child, Placement placement, long nowMillis) {
-        Lineage.Origin origin = originAwaitedBy(child.group(), placement);
+        Lineage.Origin origin = originAwaitedBy(child.group, placement);
         if (origin == null || child.hasPendingStep()) {
             return true;
         }
-        GroupRecord group = Objects.requireNonNull(placement.groups().get(child.group()));
+        GroupRecord group = Objects.requireNonNull(placement.groups().get(child.group));
         long assignment = Objects.requireNonNull(group.replicas().get(self)).assignment();
         Birth birth = Objects.requireNonNull(births.compute(
-                child.group(),
+                child.group,
                 (number, known) -> known != null && known.assignment == assignment ? known : new Birth(assignment)));
         LocalReplica parent = replicas.get(origin.parent());
         HostedNode parentNode = parent == null ? null : parent.node();
@@ -224,7 +224,7 @@ final class HostSplits {
         Fork fork = forks.get(origin.parent());
         if (fork != null && fork.version() == origin.cutVersion()) {
             forks.remove(origin.parent());
-            ports.onFork(child.group(), origin);
+            ports.onFork(child.group, origin);
             child.beginFork(fork, founding);
             return false;
         }
@@ -296,12 +296,12 @@ final class HostSplits {
     /** Returns what the placement must learn about a replica of an unborn child, or null. */
     @Nullable
     Report reportOf(LocalReplica child, Placement placement) {
-        GroupRecord group = placement.groups().get(child.group());
-        ReplicaRecord replica = placement.replicaOf(child.group(), self);
+        GroupRecord group = placement.groups().get(child.group);
+        ReplicaRecord replica = placement.replicaOf(child.group, self);
         if (group == null || replica == null || !group.isUnborn()) {
             return null;
         }
-        var assignment = new Report.Assignment(child.group(), self, replica.assignment());
+        var assignment = new Report.Assignment(child.group, self, replica.assignment());
         ReplicaDirectory directory = child.directory();
         boolean isCurrent = directory != null && directory.assignment() == replica.assignment();
         JournalInspection.Owner owner = directory != null && isCurrent ? directory.owner() : null;
@@ -315,7 +315,7 @@ final class HostSplits {
         if (directory != null && isCurrent && owner == null) {
             return failureReport(assignment, directory.damage(), false);
         }
-        Birth birth = births.get(child.group());
+        Birth birth = births.get(child.group);
         return birth != null && birth.assignment == replica.assignment()
                 ? failureReport(assignment, birth.failure, birth.isFailureTransient)
                 : null;

@@ -54,12 +54,12 @@ final class LocalReplica {
     /** How many election timeouts callers wait for a woken replica that is not ready. */
     private static final int WAKE_TIMEOUTS_MAX = 4;
 
-    private final int group;
+    final int group;
     private final NodeId self;
     private final ReplicaWork work;
     private final StartQueue starts;
     private final long timeoutMillis;
-    private final ReplicaCondition condition = new ReplicaCondition();
+    final ReplicaCondition condition = new ReplicaCondition();
 
     private @Nullable ReplicaDirectory directory;
     private @Nullable HostedNode node;
@@ -132,10 +132,6 @@ final class LocalReplica {
         this.timeoutMillis = timeoutMillis;
     }
 
-    int group() {
-        return group;
-    }
-
     @Nullable
     ReplicaDirectory directory() {
         return directory;
@@ -193,10 +189,6 @@ final class LocalReplica {
     /** Returns whether the node waits at a failed command. */
     boolean isWaiting() {
         return !waitReason.isEmpty();
-    }
-
-    ReplicaCondition condition() {
-        return condition;
     }
 
     boolean hasPendingStep() {

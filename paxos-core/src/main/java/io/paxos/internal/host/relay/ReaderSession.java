@@ -102,10 +102,10 @@ public final class ReaderSession {
     /** A replica that a move has just added reports the position 1:0, so only voters count. */
     public void first(Consumer<Position> onFirst, Consumer<Throwable> onFailure) {
         ReplicaRound.ask(this, ReplicaCall.first(), voters(), round -> {
-            if (round.done().isEmpty()) {
+            if (round.done.isEmpty()) {
                 onFailure.accept(round.failureAt(Position.FIRST));
             } else {
-                onFirst.accept(Collections.min(round.done().values()));
+                onFirst.accept(Collections.min(round.done.values()));
             }
         });
     }
@@ -122,11 +122,11 @@ public final class ReaderSession {
 
     private void report(
             ReplicaRound<Boolean> round, Position from, Consumer<List<NodeId>> onDone, Consumer<Throwable> onFailure) {
-        if (round.done().isEmpty()) {
+        if (round.done.isEmpty()) {
             onFailure.accept(round.failureAt(from));
         } else {
             onDone.accept(replicas().stream()
-                    .filter(host -> !round.done().containsKey(host))
+                    .filter(host -> !round.done.containsKey(host))
                     .toList());
         }
     }

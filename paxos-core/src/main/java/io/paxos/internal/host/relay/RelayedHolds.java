@@ -47,7 +47,7 @@ final class RelayedHolds {
         Held earlier = holds.put(name, held);
         held.directories.putAll(currentDirectories());
         ReplicaRound.ask(reader, ReplicaCall.hold(name, from), reader.voters(), round -> {
-            onAnswers(name, held, earlier, round.done().keySet());
+            onAnswers(name, held, earlier, round.done.keySet());
             onFinished.accept(round);
         });
     }

@@ -18,7 +18,9 @@ final class ReplicaRound<T> {
 
     private final ReaderSession reader;
     private final Consumer<ReplicaRound<T>> onFinished;
-    private final Map<NodeId, T> done = new TreeMap<>();
+
+    /** The answers of the replicas that have succeeded so far. */
+    final Map<NodeId, T> done = new TreeMap<>();
 
     /** The first slots of the replicas that have trimmed the position. */
     private final TreeMap<NodeId, Long> trimmed = new TreeMap<>();
@@ -71,11 +73,6 @@ final class ReplicaRound<T> {
             cancelTimer.run();
             onFinished.accept(this);
         }
-    }
-
-    /** Returns the answers of the replicas that have succeeded so far. */
-    Map<NodeId, T> done() {
-        return done;
     }
 
     /** Returns the best reason why no replica has succeeded. */

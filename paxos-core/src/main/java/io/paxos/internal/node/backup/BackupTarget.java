@@ -26,7 +26,10 @@ public final class BackupTarget {
     private static final UUID PROCESS = UUID.randomUUID();
 
     private final Path name;
-    private final Path directory;
+
+    /** The directory of the file, with symbolic links resolved. */
+    final Path directory;
+
     private final Path file;
 
     /** Refuses a target that is no regular file, or is in the node's directory. */
@@ -45,11 +48,6 @@ public final class BackupTarget {
         this.name = target;
         this.directory = parent.toRealPath();
         this.file = directory.resolve(Objects.requireNonNull(located.getFileName()));
-    }
-
-    /** Returns the directory of the file, with symbolic links resolved. */
-    Path directory() {
-        return directory;
     }
 
     /**

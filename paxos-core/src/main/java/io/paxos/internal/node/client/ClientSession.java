@@ -540,6 +540,6 @@ public final class ClientSession {
 
     /** Returns the id of the current session. */
     public SessionId id() {
-        return opener.id();
+        return opener.id;
     }
 }

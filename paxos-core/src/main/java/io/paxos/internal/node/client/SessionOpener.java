@@ -23,7 +23,7 @@ final class SessionOpener {
 
     private final LongSupplier random;
     private final long timeoutMillis;
-    private final SessionId id;
+    final SessionId id;
     private @Nullable Command opening;
     private boolean opened;
     private boolean sendDue;
@@ -38,10 +38,6 @@ final class SessionOpener {
         }
         SessionId drawn = new SessionId(0, tag);
         this.id = SessionUser.isReserved(drawn) ? new SessionId(0, tag ^ (1L << 56)) : drawn;
-    }
-
-    SessionId id() {
-        return id;
     }
 
     /** Returns whether a node has confirmed that the session was opened. The session may have expired since then. */

@@ -286,7 +286,7 @@ public final class EventLog {
         }
         Contents current = contents;
         List<EventSegment> sealed = current.segments.stream()
-                .filter(segment -> segment.firstSlot() <= sealedSlot)
+                .filter(segment -> segment.firstSlot <= sealedSlot)
                 .toList();
         List<EventSegment> unforced =
                 sealed.stream().filter(segment -> !segment.isDurable()).toList();

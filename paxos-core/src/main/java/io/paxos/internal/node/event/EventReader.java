@@ -62,7 +62,7 @@ final class EventReader {
         EventRecord record = scan == null ? null : scan.nextFrom(first);
         while (record == null && segments.hasNext()) {
             EventSegment segment = segments.next();
-            if (segment.firstSlot() <= lastSlot && segment.lastSlot() >= first.slot()) {
+            if (segment.firstSlot <= lastSlot && segment.lastSlot() >= first.slot()) {
                 scan = segment.scanFrom(first);
                 record = scan.nextFrom(first);
             }

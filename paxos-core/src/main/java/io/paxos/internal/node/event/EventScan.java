@@ -63,7 +63,7 @@ final class EventScan {
     }
 
     private void requireAfterPrevious(Position position) throws IOException {
-        if (previous == null ? position.slot() < segment.firstSlot() : position.compareTo(previous) <= 0) {
+        if (previous == null ? position.slot() < segment.firstSlot : position.compareTo(previous) <= 0) {
             throw new IOException("a record of events is out of order");
         }
         previous = position;

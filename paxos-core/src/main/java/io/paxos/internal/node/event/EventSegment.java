@@ -30,7 +30,7 @@ final class EventSegment {
     private static final int KEPT_BUFFER_BYTES_MAX = 64 << 10;
 
     private final Storage storage;
-    private final long firstSlot;
+    final long firstSlot;
 
     // Guarded by this object.
     private final TreeMap<Position, Long> marks = new TreeMap<>();
@@ -66,10 +66,6 @@ final class EventSegment {
 
     String name() {
         return nameOf(firstSlot);
-    }
-
-    long firstSlot() {
-        return firstSlot;
     }
 
     synchronized long lastSlot() {

@@ -55,7 +55,7 @@ public final class SimulatedClients<I, O> {
     private final History.Builder<I, O> history = History.builder(IN_FLIGHT_MAX);
     private final Map<Long, Integer> historyIndexes = new TreeMap<>();
     private final RunConfig config;
-    private final SimulatedLookups lookups;
+    final SimulatedLookups lookups;
     private final List<Long> latenciesMicros = new ArrayList<>();
     private final Map<Integer, SimulatedSession> remoteSessions = new TreeMap<>();
     private final Map<Integer, @Nullable O> lastAnswers = new TreeMap<>();
@@ -307,10 +307,6 @@ public final class SimulatedClients<I, O> {
 
     public History<I, O> history() {
         return history.build();
-    }
-
-    SimulatedLookups lookups() {
-        return lookups;
     }
 
     /** Sums up a run from the clients of each of its logs. The latencies are those of the slowest log. */

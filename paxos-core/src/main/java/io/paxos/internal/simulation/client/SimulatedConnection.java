@@ -34,7 +34,7 @@ final class SimulatedConnection {
     private final ClientSession session;
     private final SimulatedCluster cluster;
     private final VirtualTimeScheduler scheduler;
-    private final SimulatedNode node;
+    final SimulatedNode node;
     private final SimulatedProcess process;
     private final SplittableRandom random;
 
@@ -57,10 +57,6 @@ final class SimulatedConnection {
         this.process = process;
         this.random = client.random;
         this.reportedLeader = process.leader();
-    }
-
-    SimulatedNode node() {
-        return node;
     }
 
     boolean isBroken() {

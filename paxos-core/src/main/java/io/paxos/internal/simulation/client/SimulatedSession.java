@@ -150,7 +150,7 @@ final class SimulatedSession implements ClientSession.Port {
     }
 
     private void maintainConnection() {
-        if (connection != null && (connection.isBroken() || mustAvoid(connection.node()))) {
+        if (connection != null && (connection.isBroken() || mustAvoid(connection.node))) {
             disconnect();
         }
         if (connection != null) {

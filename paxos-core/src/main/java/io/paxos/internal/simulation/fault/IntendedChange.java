@@ -21,7 +21,7 @@ import java.util.TreeSet;
  */
 public final class IntendedChange {
 
-    private final Membership base;
+    final Membership base;
     private final Map<NodeId, MemberId> voters = new TreeMap<>();
     private final Set<NodeId> learners;
     private QuorumSystem quorums;
@@ -95,10 +95,6 @@ public final class IntendedChange {
 
     int voterCount() {
         return voters.size();
-    }
-
-    Membership base() {
-        return base;
     }
 
     MembershipEdits request() {

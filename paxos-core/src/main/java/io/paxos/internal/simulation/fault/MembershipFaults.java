@@ -122,7 +122,7 @@ public final class MembershipFaults implements FaultScheduler.Fault {
 
     private void onOutcome(IntendedChange change, ChangeOutcome outcome, Runnable next) {
         if (outcome instanceof ChangeOutcome.Done && !faultScheduler.hasEnded() && faultScheduler.oneIn(2)) {
-            destroyRemovedNodes(change.base());
+            destroyRemovedNodes(change.base);
         }
         if (shouldRepeat(change, outcome)) {
             openRequests.put(change, outcome.toString());
@@ -138,7 +138,7 @@ public final class MembershipFaults implements FaultScheduler.Fault {
             return faultScheduler.oneIn(8); // repeat as if the answer had been lost
         }
         boolean newVoterIsLost = change.wanted().voters().stream()
-                .anyMatch(voter -> !change.base().isVoter(voter)
+                .anyMatch(voter -> !change.base.isVoter(voter)
                         && cluster.node(voter.node()).isLostPermanently());
         return !newVoterIsLost && (faultScheduler.hasEnded() || !faultScheduler.oneIn(4));
     }

@@ -41,7 +41,7 @@ final class OperatorConsole {
         MembershipEdits request = change.request();
         cluster.lossBudget().onRequested(change.wanted());
         recorder.record(new TraceEvent.ChangeRequested(
-                cluster.nowMicros(), number, node.id(), change.base(), change.wanted(), request.force()));
+                cluster.nowMicros(), number, node.id(), change.base, change.wanted(), request.force()));
         process.changeMembership(request, timeoutMillis, outcome -> {
             recorder.record(eventOf(number, node.id(), outcome));
             deliver(outcome, callback);

@@ -142,7 +142,7 @@ final class RandomChanges {
     }
 
     private void changeRole(IntendedChange change, SimulatedNode node) {
-        Membership base = change.base();
+        Membership base = change.base;
         if (!base.isVoter(node.member()) && !faultScheduler.oneIn(4)) {
             change.voter(node);
         } else if (base.isLearner(node.id()) || (node.isMember() && faultScheduler.oneIn(2))) {

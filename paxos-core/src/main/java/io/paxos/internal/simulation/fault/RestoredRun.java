@@ -100,8 +100,8 @@ final class RestoredRun<I, O> {
             }
         }
         if (slots != null && isPlausible(slots, restore)) {
-            createOracle(slots, restore.survivor());
-            if (isStoreOutdated && restore.survivor().isDamaged()) {
+            createOracle(slots, restore.survivor);
+            if (isStoreOutdated && restore.survivor.isDamaged()) {
                 expectRefusedStart();
             } else {
                 run(slots);

@@ -40,7 +40,7 @@ public final class SimulatedRestore {
     /** Upper bound of the disk call at which the power fails. A restore makes more calls than this. */
     private static final int POWER_LOSS_CALL_MAX = 16;
 
-    private final Survivor survivor;
+    final Survivor survivor;
     private final boolean fromBackup;
     private final SplittableRandom random;
     private ClusterId newName = NAME;
@@ -59,10 +59,6 @@ public final class SimulatedRestore {
         newName = group;
         voter = host;
         return this;
-    }
-
-    Survivor survivor() {
-        return survivor;
     }
 
     /** Returns the slot up to which the source certainly holds the old cluster's state. */

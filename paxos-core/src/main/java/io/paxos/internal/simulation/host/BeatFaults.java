@@ -27,7 +27,7 @@ final class BeatFaults {
         if (!cluster.hasFaults()) {
             return;
         }
-        KeyHistories histories = cluster.keyHistories();
+        KeyHistories histories = cluster.keyHistories;
         boolean hasExchange = histories != null && histories.hasExchange(); // It excludes older releases.
         if (hasOldHosts && !hasExchange && !cluster.config().has(FaultClass.WITNESS) && random.nextInt(3) == 0) {
             process.transport().runOldRelease();
@@ -37,7 +37,7 @@ final class BeatFaults {
             schedule(isOn -> process.transport().loseBeatsTo(isOn ? peer : Set.of()));
         }
         if (cluster.config().has(FaultClass.PAUSES) && random.nextInt(8) == 0) {
-            schedule(process.threads()::setStuck);
+            schedule(process.threads::setStuck);
         }
     }
 
@@ -57,7 +57,7 @@ final class BeatFaults {
     void end() {
         for (SimulatedHostProcess process : cluster.processes()) {
             process.transport().loseBeatsTo(Set.of());
-            process.threads().setStuck(false);
+            process.threads.setStuck(false);
         }
     }
 }

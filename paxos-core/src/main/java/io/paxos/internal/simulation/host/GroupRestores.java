@@ -93,7 +93,7 @@ final class GroupRestores {
             throws IOException {
         SimulatedGroup<?, ?, ?> old = cluster.checks().groups().stream()
                 .filter(each -> each.group() == group)
-                .reduce((first, later) -> cluster.keyHistories() == null ? first : later)
+                .reduce((first, later) -> cluster.keyHistories == null ? first : later)
                 .orElse(null);
         List<Survivor> survivors = old == null ? List.of() : old.survivors();
         if (old != null && earlyCopies.containsKey(old) && draws.oneIn(2)) {
@@ -139,7 +139,7 @@ final class GroupRestores {
     }
 
     private void rewindKeys(int group, ClusterId name, long keptSlot) {
-        KeyHistories histories = cluster.keyHistories();
+        KeyHistories histories = cluster.keyHistories;
         if (histories != null) {
             histories.rewind(name, recordOf(group).hashSlots(), keptSlot);
         }

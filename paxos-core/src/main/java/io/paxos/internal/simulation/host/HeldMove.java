@@ -50,7 +50,7 @@ final class HeldMove {
             holders.put(voter, process);
         }
         holders.values().forEach(holder -> holder.enqueue(driver -> driver.log().hold(NAME, slot, answer -> {})));
-        RelayedLogReader reader = group.logReaders().relayed();
+        RelayedLogReader reader = group.logReaders.relayed();
         if (reader != null) {
             reader.hold(new Position(slot, 0));
         }

@@ -63,25 +63,37 @@ public final class HostCluster {
     private static final int HOSTS_FOR_TWO_WITNESSES = 6;
 
     private final VirtualTimeScheduler scheduler;
-    private final SimulationOptions options;
+    final SimulationOptions options;
     private final RunConfig config;
     private final PlacementSettings settings;
     private final HostSettings hostSettings;
     private final SimulatedCluster placementGroup;
     private final HostChecks checks;
-    private final @Nullable KeyHistories keyHistories;
+
+    /** Null unless the run has splits. */
+    final @Nullable KeyHistories keyHistories;
+
     private final @Nullable WallClocks wallClocks;
-    private final BeatFaults beatFaults;
+    final BeatFaults beatFaults;
     private final List<SimulatedHost> hosts = new ArrayList<>();
 
     /** The zone of each host, in the order of their numbers. Empty in a run without zones. */
     private final List<String> zones = new ArrayList<>();
 
     private final int hostCount;
-    private final boolean hasLimits;
-    private final boolean usesRelays;
-    private final boolean hasSlowStateMachines;
-    private final NodeId victim;
+
+    /** Whether the hosts have capacity for only a few replicas while the faults last. */
+    final boolean hasLimits;
+
+    /** Whether clients submit some operations through any host, and not only through replicas. */
+    final boolean usesRelays;
+
+    /** Whether state machines sometimes hang while the faults last. */
+    final boolean hasSlowStateMachines;
+
+    /** The victim, or {@link NodeId#NONE}. */
+    final NodeId victim;
+
     private long lastOperation;
     private long stallsEndMicros;
     private boolean hasFaults = true;
@@ -232,10 +244,6 @@ public final class HostCluster {
         return scheduler.nowMicros();
     }
 
-    SimulationOptions options() {
-        return options;
-    }
-
     public RunConfig config() {
         return config;
     }
@@ -283,18 +291,8 @@ public final class HostCluster {
         return checks;
     }
 
-    /** Returns null unless the run has splits. */
-    @Nullable
-    KeyHistories keyHistories() {
-        return keyHistories;
-    }
-
     public List<SimulatedHost> hosts() {
         return hosts;
-    }
-
-    BeatFaults beatFaults() {
-        return beatFaults;
     }
 
     public List<SimulatedHostProcess> processes() {
@@ -331,21 +329,6 @@ public final class HostCluster {
         return config.has(FaultClass.WITNESS) && (host.number() == FIRST_WITNESS || isSecond);
     }
 
-    /** Returns whether the hosts have capacity for only a few replicas while the faults last. */
-    boolean hasLimits() {
-        return hasLimits;
-    }
-
-    /** Returns whether clients submit some operations through any host, and not only through replicas. */
-    boolean usesRelays() {
-        return usesRelays;
-    }
-
-    /** Returns whether state machines sometimes hang while the faults last. */
-    boolean hasSlowStateMachines() {
-        return hasSlowStateMachines;
-    }
-
     long drawStallMicros(SplittableRandom random) {
         long micros = random.nextLong(1_000 * STALL_TIMEOUTS_MAX * config.electionTimeoutMaxMillis());
         stallsEndMicros = Math.max(stallsEndMicros, nowMicros() + micros);
@@ -355,11 +338,6 @@ public final class HostCluster {
     /** Returns when the last hanging state machine continues, which can be long after the other faults. */
     long stallsEndMicros() {
         return stallsEndMicros;
-    }
-
-    /** Returns the victim, or {@link NodeId#NONE}. */
-    NodeId victim() {
-        return victim;
     }
 
     boolean isVictim(NodeId host) {

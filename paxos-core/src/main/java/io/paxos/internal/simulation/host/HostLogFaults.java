@@ -55,9 +55,8 @@ final class HostLogFaults {
 
     /** Returns the groups that the log of the running victim lists. */
     private List<SimulatedCluster> groupsInVictimsLog() {
-        SimulatedHostProcess process = cluster.victim().isNone()
-                ? null
-                : cluster.host(cluster.victim()).process();
+        SimulatedHostProcess process =
+                cluster.victim.isNone() ? null : cluster.host(cluster.victim).process();
         if (process == null) {
             return List.of();
         }
@@ -78,12 +77,11 @@ final class HostLogFaults {
     private void copyOrRestore() {
         List<SimulatedCluster> listed = groupsInVictimsLog();
         if (listed.isEmpty()
-                || !listed.stream()
-                        .allMatch(group -> group.node(cluster.victim()).isUp())) {
+                || !listed.stream().allMatch(group -> group.node(cluster.victim).isUp())) {
             return;
         }
         if (olderLog.isEmpty()) {
-            SimulatedHost host = cluster.host(cluster.victim());
+            SimulatedHost host = cluster.host(cluster.victim);
             host.placementNode().crash(true);
             olderLog = host.storage().logDirectory().copy();
             host.placementNode().tryToStart();
@@ -98,10 +96,10 @@ final class HostLogFaults {
 
     /** @param fault changes the log after a crash, and describes the change */
     private void harm(List<SimulatedCluster> affected, TraceEvent.Harm harm, Function<SimulatedDisk, String> fault) {
-        if (affected.isEmpty() || !affected.stream().allMatch(group -> group.canLose(group.node(cluster.victim())))) {
+        if (affected.isEmpty() || !affected.stream().allMatch(group -> group.canLose(group.node(cluster.victim)))) {
             return;
         }
-        SimulatedHost host = cluster.host(cluster.victim());
+        SimulatedHost host = cluster.host(cluster.victim);
         host.placementNode().crash(true);
         String where = "the host log" + fault.apply(host.storage().logDirectory());
         for (SimulatedCluster group : affected) {

@@ -55,8 +55,8 @@ public final class HostOperator {
         this.faultScheduler = new FaultScheduler(cluster.placementGroup());
         this.random = faultScheduler.random();
         // A restored group has one voter at first, so it survives no loss.
-        this.restores = cluster.victim().isNone() && cluster.config().has(FaultClass.RESTORES);
-        this.victimDies = !cluster.victim().isNone() && random.nextInt(3) == 0;
+        this.restores = cluster.victim.isNone() && cluster.config().has(FaultClass.RESTORES);
+        this.victimDies = !cluster.victim.isNone() && random.nextInt(3) == 0;
         // An abandoned host that still runs would not confirm the stop of a group.
         this.forces = !restores && random.nextBoolean();
         this.restoresAfterLoss = forces && cluster.config().has(FaultClass.RESTORES);
@@ -65,7 +65,7 @@ public final class HostOperator {
 
     void begin() {
         long timeoutMillis = cluster.config().electionTimeoutMaxMillis();
-        int slowdown = cluster.keyHistories() == null ? 1 : 4; // A group cannot split while it moves.
+        int slowdown = cluster.keyHistories == null ? 1 : 4; // A group cannot split while it moves.
         faultScheduler.repeat(
                 slowdown * faultScheduler.logUniform(timeoutMillis / 2, 3 * timeoutMillis), this::giveCommand);
         faultScheduler.repeat(timeoutMillis, this::freezeSomePlacement);
@@ -78,10 +78,10 @@ public final class HostOperator {
                     4 * timeoutMillis,
                     () -> cluster.checks().groups().forEach(group -> group.setIdle(random.nextBoolean())));
         }
-        if (restores && cluster.keyHistories() != null) {
+        if (restores && cluster.keyHistories != null) {
             faultScheduler.repeat(4 * timeoutMillis, groupRestores::takeEarlyCopies);
         }
-        if (cluster.hasSlowStateMachines()) {
+        if (cluster.hasSlowStateMachines) {
             faultScheduler.repeat(4 * timeoutMillis, this::stallSomeStateMachine);
         }
         faultScheduler.repeat(FaultClass.WIPED_DIRECTORY, 8 * timeoutMillis, this::wipeVictim);
@@ -136,13 +136,13 @@ public final class HostOperator {
     }
 
     private boolean canLoseVictim() {
-        return !cluster.victim().isNone()
-                && cluster.placementGroup().canLose(cluster.placementGroup().node(cluster.victim()));
+        return !cluster.victim.isNone()
+                && cluster.placementGroup().canLose(cluster.placementGroup().node(cluster.victim));
     }
 
     private void wipeVictim() {
         if (canLoseVictim()) {
-            cluster.host(cluster.victim()).wipe();
+            cluster.host(cluster.victim).wipe();
         }
     }
 
@@ -284,10 +284,10 @@ public final class HostOperator {
                 .map(SimulatedHost::placementNode)
                 .filter(node -> !node.isLostPermanently())
                 .forEach(SimulatedNode::restartIfPlanOutdated);
-        if (cluster.victim().isNone()) {
+        if (cluster.victim.isNone()) {
             return;
         }
-        SimulatedHost victim = cluster.host(cluster.victim());
+        SimulatedHost victim = cluster.host(cluster.victim);
         // The first plan needs all hosts, and no host can be drained before it.
         boolean canDrain = latest().settings() != null;
         if (victimDies && canDrain && !cluster.hasFaults() && (isDead(victim) || canLoseVictim())) {
@@ -376,9 +376,9 @@ public final class HostOperator {
     private void settleHolds() {
         for (SimulatedGroup<?, ?, ?> group : cluster.checks().groups()) {
             GroupRecord known = latest().groups().get(group.group());
-            group.logReaders().freezeHolds();
+            group.logReaders.freezeHolds();
             if (known != null && !known.holds().blocking().isEmpty()) {
-                group.logReaders().releaseHolds();
+                group.logReaders.releaseHolds();
                 if (known.originOfLog() != null) {
                     known.holds().blocking().forEach((host, names) -> releaseInherited(group, known, host, names));
                 }

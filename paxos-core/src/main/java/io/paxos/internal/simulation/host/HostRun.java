@@ -106,7 +106,7 @@ public final class HostRun<S, I, O> {
             return new SimulatedGroup<>(hosts, name, founding, restored, workload, machines, new Judges(checked));
         });
         this.operator = new HostOperator(cluster);
-        KeyHistories histories = cluster.keyHistories();
+        KeyHistories histories = cluster.keyHistories;
         this.splits = histories == null ? null : new SplitScenes(cluster, histories, operator);
     }
 
@@ -150,8 +150,7 @@ public final class HostRun<S, I, O> {
     private void runFaults() {
         cluster.begin();
         FaultInjector faults = new FaultInjector(cluster.placementGroup());
-        PlannedFaults planned =
-                new PlannedFaults(cluster.placementGroup(), cluster.options().faults());
+        PlannedFaults planned = new PlannedFaults(cluster.placementGroup(), cluster.options.faults());
         // Most runs found their groups first. Otherwise many would spend all their time on the founding of group 0.
         if (seed % 4 != 0) {
             var unused = cluster.await(

@@ -70,7 +70,7 @@ public final class RelayedClients {
 
     /** Returns false, and submits nothing, if the operation should go to a replica directly. */
     public boolean trySubmit(byte[] payload, long timeoutMillis, Consumer<CommandOutcome> completion) {
-        if (!hosts.usesRelays() || isRestored || random.nextBoolean()) {
+        if (!hosts.usesRelays || isRestored || random.nextBoolean()) {
             return false;
         }
         SimulatedHostProcess process = drawHost(random);
@@ -120,7 +120,7 @@ public final class RelayedClients {
 
     /** Returns the host that relays the next query, or null if the query should go to a replica directly. */
     public @Nullable SimulatedHostProcess drawHostForQuery() {
-        return hosts.usesRelays() && random.nextInt(QUERIES_ONE_IN) == 0 ? drawHost(random) : null;
+        return hosts.usesRelays && random.nextInt(QUERIES_ONE_IN) == 0 ? drawHost(random) : null;
     }
 
     public long writtenSlotOf(SimulatedHostProcess process) {

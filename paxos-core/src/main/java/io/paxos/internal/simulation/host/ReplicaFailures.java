@@ -116,7 +116,7 @@ final class ReplicaFailures {
             case HOST_RESTART -> {
                 host.placementNode().crash(true);
                 host.placementNode().tryToStart();
-                Objects.requireNonNull(host.process()).threads().setStuck(true); // Its replicas are slow to start.
+                Objects.requireNonNull(host.process()).threads.setStuck(true); // Its replicas are slow to start.
                 requireOtherLeader(leader, HostView.EXCUSED_TIMEOUTS + yieldTimeouts(), loss);
             }
             case REPLICA_FAILURE -> {
@@ -133,7 +133,7 @@ final class ReplicaFailures {
                 others.forEach(other -> links.restore(new TraceEvent.Link(other, host.id())));
             }
             case STUCK_CORES -> {
-                process.threads().setStuck(true);
+                process.threads.setStuck(true);
                 requireOtherLeader(leader, SETTLE_ELECTION_TIMEOUTS, loss);
             }
         }

@@ -53,9 +53,9 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
     private final Supplier<StateMachine> machines;
     private final SimulatedCluster cluster;
     private final SimulatedClients<I, O> clients;
-    private final RelayedClients relayedClients;
+    final RelayedClients relayedClients;
     private final SimulatedReads<I, O> reads;
-    private final SimulatedLogReaders logReaders;
+    final SimulatedLogReaders logReaders;
     private @Nullable FaultInjector faults;
     private boolean isRetired;
 
@@ -77,7 +77,7 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
         RestoreOracle oracle = restored == null ? null : restored.oracle();
         this.cluster = new SimulatedCluster(
                 hosts.scheduler(),
-                new EventRecorder(hosts.scheduler(), new Trace(hosts.options().traceEventsMax()), judges),
+                new EventRecorder(hosts.scheduler(), new Trace(hosts.options.traceEventsMax()), judges),
                 hosts.config(),
                 () -> oracle == null ? machines.get() : oracle.watch(machines.get()),
                 name.toClusterId(),
@@ -91,7 +91,7 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
         if (restored != null) {
             cluster.setFirstSlot(restored.firstSlot());
         }
-        cluster.setKeyHistories(hosts.keyHistories());
+        cluster.setKeyHistories(hosts.keyHistories);
         cluster.setWallClocks(hosts.wallClocks());
         GroupRecord known = hosts.checks().latest().groups().get(number);
         Lineage.Origin origin = known == null ? null : known.originOfLog();
@@ -107,7 +107,7 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
                 && (number <= BUSY_GROUPS || number > hosts.settings().groups());
         this.logReaders = new SimulatedLogReaders(cluster, isBusy && beginsEmpty);
         reads.relayThrough(relayedClients);
-        if (isBusy && beginsEmpty && hosts.usesRelays()) {
+        if (isBusy && beginsEmpty && hosts.usesRelays) {
             logReaders.addRelayed(relayedClients);
         }
         clients.setSlotListener(reads::onAcknowledged);
@@ -133,10 +133,6 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
 
     public SimulatedClients<I, O> clients() {
         return clients;
-    }
-
-    RelayedClients relayedClients() {
-        return relayedClients;
     }
 
     public int group() {
@@ -196,10 +192,6 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
         return clients.isDone() && reads.isDone() && clients.hasProgressed() && cluster.hasConverged();
     }
 
-    SimulatedLogReaders logReaders() {
-        return logReaders;
-    }
-
     /** Checks the final state of the members, and lets the readers finish. */
     void endRun(long waitMillis) {
         cluster.recordEnd();
@@ -222,7 +214,7 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
     /** Returns the directories from which a restore can take this group's data, and be checked. */
     List<Survivor> survivors() {
         return cluster.nodes().stream()
-                .filter(node -> (beginsEmpty || hosts.keyHistories() != null)
+                .filter(node -> (beginsEmpty || hosts.keyHistories != null)
                         && !node.isWitness()
                         && node.knownChosenDurably() >= cluster.firstSlot()
                         && !node.isDamaged()
@@ -233,7 +225,7 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
 
     /** Returns the check that a later founding continues these slots of this group's log. */
     RestoredData expectedAfter(RestoredSlots slots) {
-        if (hosts.keyHistories() != null) {
+        if (hosts.keyHistories != null) {
             return new RestoredData(null, slots.firstNew()); // The oracle knows no keys, so their histories check it.
         }
         var oracle =
@@ -248,8 +240,6 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
     /** Returns null after a restore with data. The model begins empty, so the oracle checks the results instead. */
     @Nullable
     Verdict<I, O> checkHistory(SearchBudget budget) {
-        return beginsEmpty
-                ? budget.newChecker(workload.model(), hosts.options()).check(clients.history())
-                : null;
+        return beginsEmpty ? budget.newChecker(workload.model(), hosts.options).check(clients.history()) : null;
     }
 }

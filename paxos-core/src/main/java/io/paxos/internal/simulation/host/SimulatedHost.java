@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedHost {
     private final HostCluster cluster;
     private final SimulatedNode placementNode;
-    private final SimulatedDisk root;
+    final SimulatedDisk root;
     private final SimulatedHostStorage storage;
-    private final SplittableRandom random;
+    final SplittableRandom random;
     private @Nullable SimulatedHostProcess process;
 
     SimulatedHost(HostCluster cluster, SimulatedNode placementNode, SplittableRandom random) {
@@ -44,14 +44,6 @@ public final class SimulatedHost {
 
     public SimulatedHostStorage storage() {
         return storage;
-    }
-
-    SimulatedDisk root() {
-        return root;
-    }
-
-    SplittableRandom random() {
-        return random;
     }
 
     public @Nullable SimulatedHostProcess process() {
@@ -83,7 +75,7 @@ public final class SimulatedHost {
         process = null;
         cluster.replicasOn(id()).forEach(replica -> replica.crash(powerLost));
         if (dying != null) {
-            dying.logWriter().die();
+            dying.logWriter.die();
         }
         storage.crash(powerLost);
         if (powerLost) {

@@ -57,8 +57,8 @@ final class SimulatedHostLogWriter {
     }
 
     void die() {
-        int callsMax = host.random().nextBoolean() ? BATCH_DISK_CALLS_MAX : CHECKPOINT_DISK_CALLS_MAX;
-        host.storage().logDirectory().losePowerAtCall(1 + host.random().nextInt(callsMax));
+        int callsMax = host.random.nextBoolean() ? BATCH_DISK_CALLS_MAX : CHECKPOINT_DISK_CALLS_MAX;
+        host.storage().logDirectory().losePowerAtCall(1 + host.random.nextInt(callsMax));
         finishBatch();
     }
 }

@@ -53,8 +53,8 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
     private final SimulatedDisk root;
     private final SplittableRandom random;
     private final SimulatedHostTransport transport;
-    private final SimulatedHostThreads threads;
-    private final SimulatedHostLogWriter logWriter;
+    final SimulatedHostThreads threads;
+    final SimulatedHostLogWriter logWriter;
     private final SimulatedRelayThread relayThread;
     private final IdentityHashMap<SimulatedHostedNode, SimulatedRelayTarget> relayTargets = new IdentityHashMap<>();
     private final Map<Integer, RelayMachine> relayMachines = new TreeMap<>();
@@ -74,7 +74,7 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
         this.threads = new SimulatedHostThreads(this, cluster);
         this.logWriter = new SimulatedHostLogWriter(this, host, cluster);
         this.relayThread = new SimulatedRelayThread(this, cluster.scheduler());
-        this.random = host.random();
+        this.random = host.random;
         HostIdentity identity = HostIdentity.open(root, SimulatedCluster.NAME, host.id());
         this.core = new HostCore<>(
                 cluster.settingsOf(host.id()), identity, root, host.storage(), transport, this, random.split());
@@ -95,7 +95,7 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
         if (started != null) {
             placementNode = new SimulatedHostedNode(cluster, cluster.placementGroup(), node, started);
             transport.setSender(0, started);
-            cluster.beatFaults().onStart(this);
+            cluster.beatFaults.onStart(this);
             threads.runTimer();
             cluster.scheduler().after(1, this::runAgent);
         }
@@ -112,10 +112,6 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
 
     boolean isRunning() {
         return !hasEnded() && host.placementNode().pausedUntilMicros() <= cluster.nowMicros();
-    }
-
-    SimulatedHostThreads threads() {
-        return threads;
     }
 
     public SimulatedHostTransport transport() {
@@ -228,13 +224,9 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
         logWriter.wake();
     }
 
-    SimulatedHostLogWriter logWriter() {
-        return logWriter;
-    }
-
     @Override
     public CapacitySource capacity() {
-        return cluster.hasLimits()
+        return cluster.hasLimits
                 ? new SimulatedCapacity(
                         cluster,
                         random.nextInt(1, Math.max(2, cluster.settings().groups()) + 1))
@@ -283,7 +275,7 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
         if (process == null) {
             throw new IOException("the start was refused", node.refusal());
         }
-        if (cluster.hasFaults() && cluster.hasSlowStateMachines() && random.nextBoolean()) {
+        if (cluster.hasFaults() && cluster.hasSlowStateMachines && random.nextBoolean()) {
             process.stallStateMachine(cluster.drawStallMicros(random));
         }
         var replica = new SimulatedHostedNode(cluster, group.cluster(), node, process);

@@ -33,8 +33,8 @@ final class SimulatedRelayTarget implements RelayTarget {
 
     SimulatedRelayTarget(SimulatedGroup<?, ?, ?> group, SimulatedHostedNode replica, CheckExecutor checks) {
         this.checks = checks;
-        this.clients = group.relayedClients();
-        this.calls = new SimulatedCallPort(replica, group.logReaders());
+        this.clients = group.relayedClients;
+        this.calls = new SimulatedCallPort(replica, group.logReaders);
         this.replica = replica;
         this.process = replica.process();
     }

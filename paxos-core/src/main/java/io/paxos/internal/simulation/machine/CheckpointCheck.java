@@ -46,14 +46,14 @@ public final class CheckpointCheck {
             checkpoint("while commits continued", true, CHECKPOINT_IS_TORN);
         }
         store.apply(20);
-        store.instance().store().close();
+        store.instance.store().close();
     }
 
     private Path checkpoint(String moment, boolean commitsContinue, StoreMistake ifMixed) {
         CopyOrigin origin =
                 new CopyOrigin("a checkpoint taken " + moment, store.lastCommit(), CHECKPOINT_MISSES_COMMITS, ifMixed);
         Path files = subject.stores().newDirectory();
-        store.runOnSnapshotThread("checkpoint", () -> store.instance().store().checkpoint(files), commitsContinue);
+        store.runOnSnapshotThread("checkpoint", () -> store.instance.store().checkpoint(files), commitsContinue);
         DirectoryCopies.findIrregular(files).ifPresent(entry -> {
             throw CHECKPOINT_SHARES_FILES.failure(subject, entry + " is not a regular file");
         });

@@ -25,7 +25,7 @@ final class ForkCheck {
     ForkCheck(CheckSubject<?> subject, ExpectedOutputs expected) {
         this.subject = subject;
         this.store = new StoreUnderTest(subject, expected);
-        this.files = store.instance().store();
+        this.files = store.instance.store();
     }
 
     void run(HashSlotRange range) {
@@ -68,7 +68,7 @@ final class ForkCheck {
     }
 
     private void retainInTransaction(HashSlotRange range) {
-        GuardedMachine machine = store.instance().machine();
+        GuardedMachine machine = store.instance.machine();
         CopyOrigin uncommitted = new CopyOrigin(
                 "a store that was closed after retain, without a commit",
                 store.lastCommit(),

@@ -71,7 +71,7 @@ public final class RecoveryCheck {
         other.apply(100);
         other.commit();
         other.apply(10);
-        DiskInstance used = other.instance();
+        DiskInstance used = other.instance;
         used.store().close();
         store.verify(
                 used,
@@ -134,7 +134,7 @@ public final class RecoveryCheck {
 
     /** Copies the files whenever {@code commit} reads its argument, and verifies the copies that differ. */
     private void killInCommits(StoreUnderTest store) {
-        Path directory = store.instance().store().directory();
+        Path directory = store.instance.store().directory();
         for (int batchSize : new int[] {6, 20}) {
             List<Path> copies = new ArrayList<>();
             store.apply(batchSize);
@@ -152,7 +152,7 @@ public final class RecoveryCheck {
 
     private void kill(StoreUnderTest store, String moment, StoreMistake ifMixed) {
         Path copy = subject.stores().newDirectory();
-        if (copyAsAfterKill(store.instance().store().directory(), copy)) {
+        if (copyAsAfterKill(store.instance.store().directory(), copy)) {
             store.verify(copy, origin(store, "the files of a kill " + moment, ifMixed));
         }
         DirectoryCopies.delete(copy);
@@ -172,9 +172,9 @@ public final class RecoveryCheck {
 
     /** A node also renames the directory of a closed store. */
     private Path closeAndRename(StoreUnderTest store) {
-        store.instance().store().close();
+        store.instance.store().close();
         Path renamed = subject.stores().newDirectory();
-        DirectoryCopies.rename(store.instance().store().directory(), renamed);
+        DirectoryCopies.rename(store.instance.store().directory(), renamed);
         return renamed;
     }
 

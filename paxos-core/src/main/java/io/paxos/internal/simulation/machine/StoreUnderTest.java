@@ -37,7 +37,7 @@ final class StoreUnderTest {
 
     private final CheckSubject<?> subject;
     private final ExpectedOutputs expected;
-    private final DiskInstance instance;
+    final DiskInstance instance;
     private final List<Integer> appliedAtCommit = new ArrayList<>();
     private int applied;
     private int flushedCommit;
@@ -49,10 +49,6 @@ final class StoreUnderTest {
         instance.store().openEmpty();
         commit();
         flush();
-    }
-
-    DiskInstance instance() {
-        return instance;
     }
 
     int lastCommit() {

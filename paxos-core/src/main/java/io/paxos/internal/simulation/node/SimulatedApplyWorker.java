@@ -86,7 +86,7 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
         }
         stalledSinceMicros = Long.MAX_VALUE;
         if (crashesInInstall()) {
-            node.crash(node.crashRandom().nextBoolean());
+            node.crash(node.crashRandom.nextBoolean());
             node.start();
             return;
         }
@@ -157,13 +157,13 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
         return node.hasStore()
                 && cluster.conditions().crashesInInstalls()
                 && queue.peekFirst() instanceof ApplyTask.Install
-                && node.crashRandom().nextInt(CRASH_IN_INSTALL_ONE_IN) == 0;
+                && node.crashRandom.nextInt(CRASH_IN_INSTALL_ONE_IN) == 0;
     }
 
     /** Lets the installation into a store proceed to a random disk call, because the process dies. */
     void interruptInstall() {
         if (node.hasStore() && queue.peekFirst() instanceof ApplyTask.Install install) {
-            node.disk().losePowerAtCall(1 + node.crashRandom().nextInt(INSTALL_DISK_CALLS_MAX));
+            node.disk().losePowerAtCall(1 + node.crashRandom.nextInt(INSTALL_DISK_CALLS_MAX));
             try {
                 applier.run(List.of(install), () -> false);
             } catch (IOException | StoreFailedException | AgreedReleaseException interrupted) {

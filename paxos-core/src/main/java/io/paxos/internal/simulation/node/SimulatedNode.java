@@ -52,7 +52,10 @@ public final class SimulatedNode {
     private SimulatedClock clock;
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
-    private final SplittableRandom crashRandom;
+
+    /** The random generator that decides how much of a snapshot task completes before a crash. */
+    final SplittableRandom crashRandom;
+
     private @Nullable SimulatedProcess process;
     private long pausedUntilMicros;
     private long starts;
@@ -230,11 +233,6 @@ public final class SimulatedNode {
             start();
         }
         return mustCrash;
-    }
-
-    /** Returns the random generator that decides how much of a snapshot task completes before a crash. */
-    SplittableRandom crashRandom() {
-        return crashRandom;
     }
 
     public boolean isUp() {

@@ -726,7 +726,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
     /** Performs a random part of a pending write of the holds, as a killed process would. */
     private void interruptHolds() {
         if (unstoredHolds != null) {
-            node.disk().losePowerAtCall(1 + node.crashRandom().nextInt(HOLDS_DISK_CALLS_MAX));
+            node.disk().losePowerAtCall(1 + node.crashRandom.nextInt(HOLDS_DISK_CALLS_MAX));
             workers.snapshots().storeHolds(unstoredHolds);
         }
     }

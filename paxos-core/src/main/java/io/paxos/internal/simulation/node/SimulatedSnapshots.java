@@ -113,7 +113,7 @@ final class SimulatedSnapshots implements SnapshotTasks.Owner {
     void interruptCurrentTask() {
         SnapshotTask interrupted = busy ? queue.peekFirst() : null;
         if (interrupted != null) {
-            node.disk().losePowerAtCall(1 + node.crashRandom().nextInt(TASK_DISK_CALLS_MAX));
+            node.disk().losePowerAtCall(1 + node.crashRandom.nextInt(TASK_DISK_CALLS_MAX));
             process.runSnapshotTask(interrupted);
         }
     }

@@ -73,8 +73,7 @@ public final class SimulatedStore implements DiskApplication {
         this.node = node;
         this.cluster = cluster;
         this.tree = node.disk().stores();
-        this.bufferBytesMax =
-                List.of(0, 0, 1_000, Integer.MAX_VALUE).get(node.crashRandom().nextInt(4));
+        this.bufferBytesMax = List.of(0, 0, 1_000, Integer.MAX_VALUE).get(node.crashRandom.nextInt(4));
     }
 
     /** Returns the slot of the store in the newest snapshot on the disk, or 0 if that snapshot is no archive. */

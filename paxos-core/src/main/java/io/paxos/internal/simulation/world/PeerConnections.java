@@ -23,12 +23,12 @@ public final class PeerConnections {
     }
 
     public void onStarted(SimulatedTransport transport) {
-        running.put(transport.self(), transport);
+        running.put(transport.self, transport);
         reconcile();
     }
 
     public void onStopped(SimulatedTransport transport) {
-        if (running.remove(transport.self(), transport)) {
+        if (running.remove(transport.self, transport)) {
             running.values().forEach(transport::disconnect);
             reconcile();
         }
@@ -55,7 +55,7 @@ public final class PeerConnections {
             for (SimulatedTransport sender : running.values()) {
                 sender.forgetClosedLinks();
                 for (SimulatedTransport receiver : running.values()) {
-                    changed |= !sender.self().equals(receiver.self()) && reconcile(sender, receiver);
+                    changed |= !sender.self.equals(receiver.self) && reconcile(sender, receiver);
                 }
             }
         }
@@ -63,14 +63,14 @@ public final class PeerConnections {
 
     private boolean reconcile(SimulatedTransport sender, SimulatedTransport receiver) {
         if (sender.isConnectedTo(receiver)) {
-            boolean closes = !sender.hasLinkTo(receiver.self());
+            boolean closes = !sender.hasLinkTo(receiver.self);
             if (closes) {
                 sender.disconnect(receiver);
             }
             return closes;
         }
-        boolean opens = !isCut.test(sender.self(), receiver.self())
-                && sender.connectsTo(receiver.self(), receiver.address())
+        boolean opens = !isCut.test(sender.self, receiver.self)
+                && sender.connectsTo(receiver.self, receiver.address())
                 && receiver.admits(sender);
         if (opens) {
             sender.connect(receiver);

@@ -59,7 +59,7 @@ public final class RunConfig {
     private final int alpha;
     private final DriverOptions driverOptions;
     private final int segmentBytesMax;
-    private final boolean encodesFrames;
+    final boolean encodesFrames;
     private final long[] drifts;
     private final long[] clockOrigins;
     private final int submittedCommandsMax;
@@ -353,10 +353,6 @@ public final class RunConfig {
 
     public int segmentBytesMax() {
         return segmentBytesMax;
-    }
-
-    boolean encodesFrames() {
-        return encodesFrames;
     }
 
     public long driftPartsPerMillion(int nodeNumber) {

@@ -89,7 +89,7 @@ public final class SimulatedCluster {
             node.format();
             nodes.add(node);
         }
-        this.network = new SimulatedNetwork(scheduler, recorder, nodes, conditions, config.encodesFrames());
+        this.network = new SimulatedNetwork(scheduler, recorder, nodes, conditions, config.encodesFrames);
     }
 
     private static FoundingPlan planOf(RunConfig config) {

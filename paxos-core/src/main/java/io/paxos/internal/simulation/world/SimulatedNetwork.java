@@ -69,7 +69,7 @@ public final class SimulatedNetwork {
             Loss loss = deliver();
             if (loss == null) {
                 recorder.dispatch(new TraceEvent.MessageDelivered(
-                        scheduler.nowMicros(), id, from.self(), to.id(), frame.message()));
+                        scheduler.nowMicros(), id, from.self, to.id(), frame.message()));
             } else {
                 onLoss(loss);
             }
@@ -87,7 +87,7 @@ public final class SimulatedNetwork {
         @Override
         public void onLoss(Loss loss) {
             recorder.dispatch(new TraceEvent.MessageDropped(
-                    scheduler.nowMicros(), id, from.self(), to.id(), frame.message(), loss));
+                    scheduler.nowMicros(), id, from.self, to.id(), frame.message(), loss));
         }
     }
 
@@ -182,7 +182,7 @@ public final class SimulatedNetwork {
         }
         Map<NodeId, Duration> delays = new TreeMap<>();
         for (SimulatedNode peer : nodes) {
-            if (!peer.id().equals(sender.self()) && reaches(sender, peer.id())) {
+            if (!peer.id().equals(sender.self) && reaches(sender, peer.id())) {
                 delays.put(peer.id(), Duration.ofMillis(conditions.congestionMillis));
             }
         }
@@ -225,7 +225,7 @@ public final class SimulatedNetwork {
     /** Returns whether the peer is running, and the sender can connect to it unless the link is cut. */
     public boolean reaches(SimulatedTransport sender, NodeId peer) {
         if (hosts != null) {
-            return hosts.connects(sender.self(), peer);
+            return hosts.connects(sender.self, peer);
         }
         String address = addresses.addressOf(peer);
         return sender.connectsTo(peer, address) && connections.isAccepted(sender, peer, address);
@@ -264,10 +264,10 @@ public final class SimulatedNetwork {
         }
         long id = ++lastFrameId;
         recorder.dispatch(
-                new TraceEvent.MessageSent(scheduler.nowMicros(), id, from.self(), receiver, carried.message(), bytes));
+                new TraceEvent.MessageSent(scheduler.nowMicros(), id, from.self, receiver, carried.message(), bytes));
         TracedFrame traced = new TracedFrame(id, from, to, carried, bytes);
-        if (hosts == null ? from.connectsTo(receiver, traced.address) : hosts.connects(from.self(), receiver)) {
-            return () -> carry(nodes.get(from.self().number() - 1), to, bytes, traced);
+        if (hosts == null ? from.connectsTo(receiver, traced.address) : hosts.connects(from.self, receiver)) {
+            return () -> carry(nodes.get(from.self.number() - 1), to, bytes, traced);
         }
         return () -> traced.onLoss(Loss.CUT);
     }

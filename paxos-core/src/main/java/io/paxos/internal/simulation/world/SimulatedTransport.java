@@ -23,7 +23,7 @@ import java.util.Set;
  */
 public final class SimulatedTransport {
 
-    private final NodeId self;
+    final NodeId self;
     private final String address;
     private final Map<NodeId, String> configuredAddresses;
     private final boolean oldRelease;
@@ -37,10 +37,6 @@ public final class SimulatedTransport {
         this.address = address;
         this.configuredAddresses = configuredAddresses;
         this.oldRelease = oldRelease;
-    }
-
-    NodeId self() {
-        return self;
     }
 
     /** Returns the address at which this process listens. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SessionOpenerTest {
     @Test
     void clientNeverChoosesAnIdThatIsReservedForNamedUsers() {
-        assertFalse(SessionUser.isReserved(new SessionOpener(() -> 0xd5L << 56, 1_000).id()));
-        assertEquals(new SessionId(0, 7), new SessionOpener(() -> 7, 1_000).id());
+        assertFalse(SessionUser.isReserved(new SessionOpener(() -> 0xd5L << 56, 1_000).id));
+        assertEquals(new SessionId(0, 7), new SessionOpener(() -> 7, 1_000).id);
     }
 }

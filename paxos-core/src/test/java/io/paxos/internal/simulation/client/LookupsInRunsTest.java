@@ -32,8 +32,8 @@ class LookupsInRunsTest {
                 scene.node(1).close(); // its commands in flight end as unknown, and the next process replaces them
             }
             assertEquals("", scene.endedBy(20_000), "seed " + seed);
-            results += scene.clients.lookups().resultCount();
-            losses += scene.clients.lookups().lostCount();
+            results += scene.clients.lookups.resultCount();
+            losses += scene.clients.lookups.lostCount();
         }
     }
 }

@@ -94,7 +94,7 @@ public final class DormancyScenes {
 
     private static List<DormantTable.Row> storedRowsOf(SimulatedHost host) {
         try {
-            return DormantTable.read(host.root()).rows();
+            return DormantTable.read(host.root).rows();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -233,7 +233,7 @@ public final class DormancyScenes {
         boolean hasStarted = cluster.await(DORMANT_TIMEOUTS, () -> voters.stream()
                 .anyMatch(host -> group.cluster().node(host).isUp()));
         cluster.require(
-                !hasStarted || startsWithHost || !areAllDormant || cluster.usesRelays(), // A relay repeats its calls.
+                !hasStarted || startsWithHost || !areAllDormant || cluster.usesRelays, // A relay repeats its calls.
                 "DormantReplicasStayClosed",
                 "a restart has started group " + group.group());
     }

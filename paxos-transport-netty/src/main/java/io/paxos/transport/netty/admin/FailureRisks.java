@@ -23,10 +23,15 @@ final class FailureRisks {
     static final int PLACEMENT = 0;
 
     private final Map<NodeId, String> zones = new HashMap<>();
-    private final SortedMap<NodeId, List<Integer>> byHost = new TreeMap<>();
-    private final SortedMap<String, List<Integer>> byZone = new TreeMap<>();
-    private final List<Integer> fragile = new ArrayList<>();
-    private final boolean reachesPlacement;
+    final SortedMap<NodeId, List<Integer>> byHost = new TreeMap<>();
+    final SortedMap<String, List<Integer>> byZone = new TreeMap<>();
+
+    /** The groups that stop if any of their remaining voters fails. All lists are ascending. */
+    final List<Integer> fragile = new ArrayList<>();
+
+    /** Without a majority of the placement, the host may be cut off, and its layout may be out of date. */
+    final boolean reachesPlacement;
+
     private int spareHosts = Integer.MAX_VALUE;
 
     /** @param info reports the lost votes of the placement */
@@ -74,27 +79,9 @@ final class FailureRisks {
         return true;
     }
 
-    /** Without a majority of the placement, the host may be cut off, and its layout may be out of date. */
-    boolean reachesPlacement() {
-        return reachesPlacement;
-    }
-
     /** Returns how many more hosts may fail, whichever they are. Needs {@link #reachesPlacement}. */
     int spareHosts() {
         return spareHosts;
-    }
-
-    /** Returns the groups that stop if any of their remaining voters fails. All lists are ascending. */
-    List<Integer> fragile() {
-        return fragile;
-    }
-
-    SortedMap<NodeId, List<Integer>> byHost() {
-        return byHost;
-    }
-
-    SortedMap<String, List<Integer>> byZone() {
-        return byZone;
     }
 
     long zoneCount() {

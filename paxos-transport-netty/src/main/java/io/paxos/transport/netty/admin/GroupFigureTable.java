@@ -68,7 +68,7 @@ final class GroupFigureTable {
     GroupFigureTable(LayoutReport report, Map<Integer, ReplicaFigures> figures, FailureRisks risks, String path) {
         this.report = report;
         this.figures = figures;
-        this.fragile = new HashSet<>(risks.reachesPlacement() ? risks.fragile() : List.of());
+        this.fragile = new HashSet<>(risks.reachesPlacement ? risks.fragile : List.of());
         this.selected = GroupGrid.select(report, path);
         this.ranking = Ranking.ofPath(path).orElse(Ranking.LOAD);
         this.isRanked = selected.size() > GroupGrid.SINGLE_COLUMNS_MAX;

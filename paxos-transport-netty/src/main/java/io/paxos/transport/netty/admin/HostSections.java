@@ -50,7 +50,7 @@ record HostSections(
 
     private String summary(FailureRisks risks) {
         List<String> lines = new ArrayList<>();
-        if (!risks.reachesPlacement() && !report.hosts().isEmpty() && info.isYes("live")) {
+        if (!risks.reachesPlacement && !report.hosts().isEmpty() && info.isYes("live")) {
             lines.add(report.self()
                     + " may be cut off. This page may be out of date, and groups may serve on other hosts.");
         }
@@ -64,7 +64,7 @@ record HostSections(
         if (!info.isYes("ready")) {
             return banner("bad", info.isYes("live") ? "Not ready" : "Stopped", lines);
         }
-        if (risks.reachesPlacement() && !risks.fragile().isEmpty()) {
+        if (risks.reachesPlacement && !risks.fragile.isEmpty()) {
             return banner("warn", "Ready, but one more host failure can stop " + worstCase(risks), lines);
         }
         if (lines.isEmpty() && report.impairedGroups().isEmpty()) {
@@ -75,7 +75,7 @@ record HostSections(
     }
 
     private String worstCase(FailureRisks risks) {
-        int most = risks.byHost().values().stream()
+        int most = risks.byHost.values().stream()
                 .mapToInt(logs -> withoutPlacement(logs).size())
                 .max()
                 .orElse(0);
@@ -108,9 +108,9 @@ record HostSections(
         long led = report.groups().stream()
                 .filter(group -> !report.lacksLeader(group))
                 .count();
-        int fragile = withoutPlacement(risks.fragile()).size();
+        int fragile = withoutPlacement(risks.fragile).size();
         String note = report.dormant().isEmpty() ? "have a leader" : "are dormant or have a leader";
-        if (!risks.reachesPlacement()) {
+        if (!risks.reachesPlacement) {
             note += " that " + report.self() + " can confirm";
         } else if (fragile > 0) {
             note += ", "
@@ -121,18 +121,18 @@ record HostSections(
 
     private String toleranceTile(FailureRisks risks) {
         String title = "Host failures tolerated";
-        if (!risks.reachesPlacement()) {
+        if (!risks.reachesPlacement) {
             return tile(title, "unknown", "without a majority of the placement");
         }
         String hosts = styled(risks.spareHosts() == 0 ? "warn" : "", count(risks.spareHosts()));
         if (risks.zoneCount() == 0) {
             return tile(title, hosts, "before a group loses its majority");
-        } else if (risks.byZone().isEmpty()) {
+        } else if (risks.byZone.isEmpty()) {
             return tile(title, hosts, "any one zone may fail");
         }
-        String zones = risks.byZone().size() == 1
-                ? "zone " + escape(risks.byZone().firstKey())
-                : risks.byZone().size() + " of the zones";
+        String zones = risks.byZone.size() == 1
+                ? "zone " + escape(risks.byZone.firstKey())
+                : risks.byZone.size() + " of the zones";
         return tile(title, hosts, styled("warn", zones + " must not fail"));
     }
 
@@ -164,15 +164,15 @@ record HostSections(
 
     /** Failures with the same result share a row. The worst one comes first. */
     private String nextFailures(FailureRisks risks) {
-        if (!risks.reachesPlacement()) {
+        if (!risks.reachesPlacement) {
             return "";
         }
         Map<List<Integer>, List<String>> causes = new LinkedHashMap<>();
-        risks.byHost().forEach((host, groups) -> causes.computeIfAbsent(groups, key -> new ArrayList<>())
-                .add(host.toString()));
+        risks.byHost.forEach((host, groups) ->
+                causes.computeIfAbsent(groups, key -> new ArrayList<>()).add(host.toString()));
         if (risks.zoneCount() > 1) { // a cluster in one zone does not try to survive its loss
-            risks.byZone().forEach((zone, groups) -> causes.computeIfAbsent(groups, key -> new ArrayList<>())
-                    .add("zone " + escape(zone)));
+            risks.byZone.forEach((zone, groups) ->
+                    causes.computeIfAbsent(groups, key -> new ArrayList<>()).add("zone " + escape(zone)));
         }
         List<String> rows = causes.entrySet().stream()
                 .sorted(Comparator.comparingInt(entry -> -entry.getKey().size()))

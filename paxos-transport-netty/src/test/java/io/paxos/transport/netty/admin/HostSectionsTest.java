@@ -186,8 +186,8 @@ class HostSectionsTest {
     void stoppedGroupIsNoRiskAndALostVoteIsOne() {
         LayoutReport report = report(5, 3);
         FailureRisks risks = new FailureRisks(report, InfoFields.parse("member_n2:role=voter,vote=lost"));
-        assertEquals(List.of(FailureRisks.PLACEMENT, 1), risks.fragile());
-        assertEquals("{n1=[0], n2=[1], n3=[0, 1], n4=[0]}", risks.byHost().toString());
+        assertEquals(List.of(FailureRisks.PLACEMENT, 1), risks.fragile);
+        assertEquals("{n1=[0], n2=[1], n3=[0, 1], n4=[0]}", risks.byHost.toString());
     }
 
     @Test

@@ -45,7 +45,10 @@ final class JvmComparison {
 
     private final ReplayResult first;
     private final boolean comparesSnapshots;
-    private final @Nullable String localDifference;
+
+    /** How the caller's JVM differs from the first new one, or null. */
+    final @Nullable String localDifference;
+
     private final OrderCoverage allJvms = new OrderCoverage();
     private final OrderCoverage baselineJvms = new OrderCoverage();
     private @Nullable String behaviorDifference;
@@ -123,12 +126,6 @@ final class JvmComparison {
     @Nullable
     String bug() {
         return behaviorDifference != null || contentVariesInBaseline ? behaviorDifference : contentDifference;
-    }
-
-    /** Describes how the caller's JVM differs from the first new one, or returns null. */
-    @Nullable
-    String localDifference() {
-        return localDifference;
     }
 
     /** Describes the first difference between snapshots, or returns null. */

@@ -141,10 +141,10 @@ public final class OtherJvmCheck {
         if (comparison.bug() != null) {
             return comparison.bug();
         }
-        if (comparison.localDifference() != null) {
+        if (comparison.localDifference != null) {
             warn(
                     "the state machine depends on its environment: instances in this JVM and in a new one "
-                            + comparison.localDifference(),
+                            + comparison.localDifference,
                     "look for static configuration, and for the default locale, charset and time zone");
         }
         if (comparison.snapshotDifference() != null) {

@@ -42,7 +42,7 @@ public final class LogClient implements RemoteReads.Port {
     private final SessionRouter router;
     private final ClientSession session;
     private final RemoteReads reads;
-    private final ReleaseGate releases;
+    final ReleaseGate releases;
     private final RemoteWatches watches;
     private final LogLinks logLinks;
     private final RemoteLog log;
@@ -66,7 +66,7 @@ public final class LogClient implements RemoteReads.Port {
         this.describeLinks = describeLinks;
         this.selector = new NodeSelector(settings.answerMillis(), ClientSettings::randomBelow);
         this.router = new SessionRouter(settings, links, selector, describeLinks);
-        this.session = router.session();
+        this.session = router.session;
         this.reads = new RemoteReads(
                 this,
                 settings.newRetryBudget(2 * settings.readsMax()),
@@ -148,10 +148,6 @@ public final class LogClient implements RemoteReads.Port {
             required.bindTo(this);
         }
         session.submit(command);
-    }
-
-    ReleaseGate releases() {
-        return releases;
     }
 
     /** Refuses the commands that wait to be sent. */
@@ -355,7 +351,7 @@ public final class LogClient implements RemoteReads.Port {
         }
         limiter.releaseRead();
         Runnable completion =
-                read.withAnswer(answer.equals(PendingRead.UNANSWERED) ? timeoutAnswer(read.level()) : answer);
+                read.withAnswer(answer.equals(PendingRead.UNANSWERED) ? timeoutAnswer(read.level) : answer);
         if (read.transaction() == null) {
             completer.add(completion);
         } else {

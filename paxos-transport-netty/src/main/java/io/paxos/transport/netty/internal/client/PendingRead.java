@@ -26,8 +26,8 @@ public final class PendingRead implements Call, Runnable {
     /** The placeholder that {@link #lastAnswer()} returns until a node has answered. */
     static final ReadAnswer UNANSWERED = refusal(ReadStatus.NO_LEADER, "no node answered in time");
 
-    private final ReadLevel level;
-    private final byte[] query;
+    final ReadLevel level;
+    final byte[] query;
     private final long deadlineMillis;
     private final CompletableFuture<ReadResult<byte[]>> future;
     /** Null unless the read follows its key through a split. */
@@ -65,14 +65,6 @@ public final class PendingRead implements Call, Runnable {
     @Nullable
     Position transaction() {
         return transaction;
-    }
-
-    ReadLevel level() {
-        return level;
-    }
-
-    byte[] query() {
-        return query;
     }
 
     @Override

@@ -34,7 +34,7 @@ public final class ReleaseGate {
 
         /** Selects the log. A split can lead the command to another one. */
         public Requirement bindTo(LogClient log) {
-            gate = log.releases();
+            gate = log.releases;
             earlierReads = gate.begunReads;
             return this;
         }

@@ -51,7 +51,7 @@ final class RemoteHold {
         }
     }
 
-    private final HoldName name;
+    final HoldName name;
     private final LogLinks links;
     private final LogCompleter completer;
 
@@ -67,10 +67,6 @@ final class RemoteHold {
         this.name = name;
         this.links = links;
         this.completer = completer;
-    }
-
-    HoldName name() {
-        return name;
     }
 
     void add(LogCall.HoldChange call) {

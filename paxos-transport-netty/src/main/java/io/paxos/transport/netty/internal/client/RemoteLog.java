@@ -74,7 +74,7 @@ final class RemoteLog {
     }
 
     private void forget(RemoteHold hold) {
-        holds.remove(hold.name());
+        holds.remove(hold.name);
         activeHolds.remove(hold);
     }
 
@@ -108,7 +108,7 @@ final class RemoteLog {
             if (!hold.advance(nowMillis)) {
                 each.remove();
                 if (hold.isObsolete()) {
-                    holds.remove(hold.name());
+                    holds.remove(hold.name);
                 }
             }
         }

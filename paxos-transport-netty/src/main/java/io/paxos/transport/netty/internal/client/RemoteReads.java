@@ -175,11 +175,11 @@ final class RemoteReads {
             }
             nodes.get(node).readsInFlight++;
             long id = inFlight.add(read);
-            read.sent(id, node, nowMillis + port.millisUntil(read.level()));
+            read.sent(id, node, nowMillis + port.millisUntil(read.level));
             int timeoutMillis = (int) Math.max(1, Math.min(Integer.MAX_VALUE, read.deadlineMillis() - nowMillis));
             Position transaction = read.transaction();
             if (transaction == null) {
-                port.send(node, new ReadRequest(id, read.level(), timeoutMillis, read.query()));
+                port.send(node, new ReadRequest(id, read.level, timeoutMillis, read.query));
             } else {
                 port.send(node, new Await(id, transaction, Math.min(timeoutMillis, answerMillis)));
             }
@@ -187,16 +187,16 @@ final class RemoteReads {
     }
 
     private boolean isTooLarge(PendingRead read) {
-        return longestQuery > 0 && read.query().length > longestQuery;
+        return longestQuery > 0 && read.query.length > longestQuery;
     }
 
     private ReadAnswer tooLarge(PendingRead read) {
-        String text = "query: " + read.query().length + " bytes are outside the allowed range 0.." + longestQuery;
+        String text = "query: " + read.query.length + " bytes are outside the allowed range 0.." + longestQuery;
         return PendingRead.refusal(ReadStatus.TOO_LARGE, text);
     }
 
     private int choose(PendingRead read) {
-        if (needsLeaderConfirmation(read.level())
+        if (needsLeaderConfirmation(read.level)
                 && leaderIndex != NONE
                 && nodes.get(leaderIndex).readsInFlight < AT_LEADER_MAX
                 && isCandidate(leaderIndex, read)) {
@@ -239,7 +239,7 @@ final class RemoteReads {
             return NONE;
         }
         Node candidate = nodes.get(node);
-        return candidate.readsInFlight < candidate.readsMax && read.query().length <= candidate.queryBytesMax
+        return candidate.readsInFlight < candidate.readsMax && read.query.length <= candidate.queryBytesMax
                 ? node
                 : NONE;
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of a {@link QueryWatch}. Thread-safe. */
 public final class RemoteWatch extends WatchDelivery<ReadResult<byte[]>> implements Watch {
 
-    private final byte[] query;
+    final byte[] query;
     private final Consumer<RemoteWatch> onClose;
     private volatile boolean connected;
 
@@ -33,10 +33,6 @@ public final class RemoteWatch extends WatchDelivery<ReadResult<byte[]>> impleme
     @Override
     protected void onClose() {
         onClose.accept(this);
-    }
-
-    byte[] query() {
-        return query;
     }
 
     @Nullable

@@ -164,7 +164,7 @@ final class RemoteWatches {
 
     private void send(WatchState state) {
         NodeLink link = links.get(source);
-        byte[] query = state.watch.query();
+        byte[] query = state.watch.query;
         int bytesMax = FramePacker.queryBytesMax(link.limits().frameBytesMax());
         if (query.length > bytesMax) {
             String text = "query: " + query.length + " bytes are outside the allowed range 0.." + bytesMax;

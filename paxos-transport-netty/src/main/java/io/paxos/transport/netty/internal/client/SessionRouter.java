@@ -33,7 +33,7 @@ final class SessionRouter implements ClientSession.Port {
     private final List<? extends NodeLink> links;
     private final NodeSelector selector;
     private final Supplier<String> describeLinks;
-    private final ClientSession session;
+    final ClientSession session;
     private List<Command> unsentCommands = new ArrayList<>();
 
     /** The index of the home in {@link #links}. */
@@ -73,10 +73,6 @@ final class SessionRouter implements ClientSession.Port {
     private static long nextUnreserved(SecureRandom random) {
         long bits = random.nextLong();
         return SessionUser.isReserved(new SessionId(0, bits)) ? ~bits : bits;
-    }
-
-    ClientSession session() {
-        return session;
     }
 
     /** Selects the home node. Queues all commands that are ready to send on the connection to that node. */

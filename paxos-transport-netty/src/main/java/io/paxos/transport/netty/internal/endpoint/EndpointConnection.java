@@ -49,7 +49,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         CLOSED
     }
 
-    private final EndpointContext endpoint;
+    final EndpointContext endpoint;
     private final EndpointHandshake handshake;
     private final UpdateQueue updates;
     private final OutgoingFrames frames = new OutgoingFrames();
@@ -148,7 +148,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     }
 
     private void warn(RateLimitedLog.Kind kind, String line) {
-        endpoint.warnings().warn(kind, endpoint.name() + ": " + line);
+        endpoint.warnings.warn(kind, endpoint.name() + ": " + line);
     }
 
     @Override
@@ -326,10 +326,6 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     EndpointLogin login() {
         return login;
-    }
-
-    EndpointContext endpoint() {
-        return endpoint;
     }
 
     Channel channel() {

@@ -28,15 +28,18 @@ public final class EndpointContext {
     private final ClientGateway gateway;
     private final EndpointLimits limits;
     private final Map<NodeId, Address> addresses;
-    private final RateLimitedLog warnings;
+    final RateLimitedLog warnings;
     private final MemoryBudget memory;
     private final boolean logReads;
     private final ServedNode node;
     private final @Nullable ServedHost host;
     private final @Nullable EndpointGuard guard;
-    private final UnidentifiedConnections unidentified;
+    final UnidentifiedConnections unidentified;
     private final Set<EndpointConnection> admittedConnections = ConcurrentHashMap.newKeySet();
-    private final AtomicLong queuedResultBytes = new AtomicLong();
+
+    /** The size of the results in the {@link UpdateQueue}s of all connections. */
+    final AtomicLong queuedResultBytes = new AtomicLong();
+
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private volatile @Nullable CommandFilter filter;
@@ -86,7 +89,7 @@ public final class EndpointContext {
     }
 
     SessionQuota newQuota(ClientGateway replica) {
-        int sessionsMax = guard == null ? SessionQuota.SESSIONS_DEFAULT : guard.userSessionsMax();
+        int sessionsMax = guard == null ? SessionQuota.SESSIONS_DEFAULT : guard.userSessionsMax;
         return new SessionQuota(
                 replica::sessionCensus, sessionsMax, SessionTable.CLIENT_SESSIONS_MAX, System::nanoTime);
     }
@@ -124,11 +127,6 @@ public final class EndpointContext {
         return memory;
     }
 
-    /** Returns the size of the results in the {@link UpdateQueue}s of all connections. */
-    AtomicLong queuedResultBytes() {
-        return queuedResultBytes;
-    }
-
     /** Returns the guard, or null if the endpoint serves every client. */
     public @Nullable EndpointGuard guard() {
         return guard;
@@ -140,14 +138,6 @@ public final class EndpointContext {
             guard.invalidateVerdicts();
             admittedConnections.forEach(EndpointConnection::recheckLogin);
         }
-    }
-
-    RateLimitedLog warnings() {
-        return warnings;
-    }
-
-    UnidentifiedConnections unidentified() {
-        return unidentified;
     }
 
     public String name() {

@@ -92,8 +92,8 @@ final class EndpointFetches {
         this.log = log;
         this.budget = log.pages();
         this.node = node;
-        this.channel = node.connection().channel();
-        this.memory = node.connection().memory();
+        this.channel = node.connection.channel();
+        this.memory = node.connection.memory();
         this.applied = new AppliedSlotWatch(node.gateway(), channel, this::resume);
     }
 
@@ -168,7 +168,7 @@ final class EndpointFetches {
     private void readIfMemoryAllows() {
         while (channel.isOpen() && memory.mayProcess()) {
             memory.onRepeat();
-            if (memory.tryAdd(budget.reservationBytes())) {
+            if (memory.tryAdd(budget.reservationBytes)) {
                 read(Objects.requireNonNullElse(nextDue(), fetches.get(0)));
                 return;
             }
@@ -187,7 +187,7 @@ final class EndpointFetches {
 
     private void onRead(OpenFetch fetch, boolean isLast, LogPage page, @Nullable Throwable thrown) {
         state = State.IDLE;
-        memory.release(budget.reservationBytes());
+        memory.release(budget.reservationBytes);
         if (!node.isServing()) {
             budget.endRead(0);
             return;
@@ -197,9 +197,9 @@ final class EndpointFetches {
             send(fetch, ServedLog.answerOf(fetch.id, thrown));
         } else if (isLast || !page.entries().isEmpty()) {
             applied.onPage(page);
-            boolean readsEvents = node.connection().version() >= ClientCodec.VERSION_WITH_EVENTS;
+            boolean readsEvents = node.connection.version() >= ClientCodec.VERSION_WITH_EVENTS;
             LogPage readable = readsEvents ? page : LogFields.withoutEvents(page);
-            send(fetch, LogFields.cut(fetch.id, readable, node.connection().clientFrameBytesMax()));
+            send(fetch, LogFields.cut(fetch.id, readable, node.connection.clientFrameBytesMax()));
         } else {
             applied.onPage(page);
             fetch.from = page.next();
@@ -207,7 +207,7 @@ final class EndpointFetches {
             budget.endRead(0);
         }
         resume();
-        node.connection().updateAutoRead();
+        node.connection.updateAutoRead();
     }
 
     private void send(OpenFetch fetch, Page page) {

@@ -31,7 +31,7 @@ public final class EndpointGuard implements EndpointStatus {
 
     private final ClientGuard guard;
     private final @Nullable GroupGuard groupGuard;
-    private final int userSessionsMax;
+    final int userSessionsMax;
     private final ThreadPoolExecutor pool;
     private final TaskHealth health = new TaskHealth(System::nanoTime);
     private final AtomicLong generation = new AtomicLong();
@@ -44,10 +44,6 @@ public final class EndpointGuard implements EndpointStatus {
         this.userSessionsMax = userSessionsMax;
         // A connection queues at most two tasks, and closing it removes them. That bounds the queue.
         this.pool = EventLoops.daemonPool("paxos-" + gateway.node() + "-clients-guard", THREADS_MAX, IDLE_SECONDS);
-    }
-
-    int userSessionsMax() {
-        return userSessionsMax;
     }
 
     /** Returns a number that changes whenever earlier verdicts may be out of date. */

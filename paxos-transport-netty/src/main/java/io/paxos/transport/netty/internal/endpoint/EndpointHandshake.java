@@ -36,13 +36,12 @@ final class EndpointHandshake {
 
     /** Starts the wait for the hello. If too many connections wait, closes the oldest. */
     void begin(Channel channel) {
-        Channel evicted = endpoint.unidentified().add(channel);
+        Channel evicted = endpoint.unidentified.add(channel);
         if (evicted != null) {
-            endpoint.warnings()
-                    .warn(
-                            RateLimitedLog.Kind.UNIDENTIFIED,
-                            endpoint.name() + ": closed a connection from " + evicted.remoteAddress()
-                                    + ": too many connections have sent no hello, and this was the oldest");
+            endpoint.warnings.warn(
+                    RateLimitedLog.Kind.UNIDENTIFIED,
+                    endpoint.name() + ": closed a connection from " + evicted.remoteAddress()
+                            + ": too many connections have sent no hello, and this was the oldest");
             Future<?> unused = evicted.close();
         }
         int millis = endpoint.limits().helloTimeoutMillis();
@@ -52,7 +51,7 @@ final class EndpointHandshake {
 
     /** Ends the wait, because the hello has arrived or the connection is closed. */
     void end(Channel channel) {
-        endpoint.unidentified().remove(channel);
+        endpoint.unidentified.remove(channel);
         EventLoops.cancel(timeout);
     }
 

@@ -88,7 +88,7 @@ final class EndpointLog {
             node.enqueue(Page.failed(id, LogStatus.DISABLED, denial));
             return null;
         }
-        ServedLog log = node.node().log();
+        ServedLog log = node.node.log;
         if (log == null) {
             node.enqueue(Page.disabled(id, node.gateway().node()));
         } else if (node.gateway().founding().isNone()) { // the client could not check an answer without the id

@@ -133,10 +133,8 @@ final class EndpointLogin {
     private void onGuardFailed(Throwable failure, String password) {
         String cause =
                 password.isEmpty() ? failure.toString() : failure.toString().replace(password, "...");
-        endpoint.warnings()
-                .warn(
-                        RateLimitedLog.Kind.REFUSED,
-                        endpoint.name() + ": the guard failed: " + FailureText.printable(cause));
+        endpoint.warnings.warn(
+                RateLimitedLog.Kind.REFUSED, endpoint.name() + ": the guard failed: " + FailureText.printable(cause));
         onRefused.accept(new Refusal(Reason.CLOSING, "the node cannot check logins; see its log"));
     }
 

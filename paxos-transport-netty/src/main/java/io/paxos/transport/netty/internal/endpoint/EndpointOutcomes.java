@@ -46,14 +46,14 @@ final class EndpointOutcomes {
 
     EndpointOutcomes(NodeChannel node, int openMax) {
         this.node = node;
-        this.channel = node.connection().channel();
-        this.memory = node.connection().memory();
+        this.channel = node.connection.channel();
+        this.memory = node.connection.memory();
         this.openMax = openMax;
     }
 
     void add(Await request) {
         long id = request.id();
-        String denial = node.transactions() == null
+        String denial = node.transactions == null
                 ? "a transaction needs groups, but this cluster has one log"
                 : node.denialOf("a transaction", ClientRight.WRITE);
         if (denial != null) {
@@ -116,7 +116,7 @@ final class EndpointOutcomes {
     }
 
     private @Nullable ReadAnswer refusalOf(long id, List<Integer> participants) {
-        TransactionGate gate = Objects.requireNonNull(node.transactions());
+        TransactionGate gate = Objects.requireNonNull(node.transactions);
         if (!gate.checkRights(participants)) {
             return overload(id, "the rights in the transaction's groups are not known yet");
         }

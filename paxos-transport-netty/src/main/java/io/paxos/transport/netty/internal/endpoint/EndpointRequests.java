@@ -37,8 +37,8 @@ final class EndpointRequests implements ConnectionRequests {
 
     EndpointRequests(NodeChannel node) {
         this.node = node;
-        this.connection = node.connection();
-        this.endpoint = connection.endpoint();
+        this.connection = node.connection;
+        this.endpoint = connection.endpoint;
         this.channel = connection.channel();
         this.intake = new CommandIntake(node.gateway());
         this.sessions = new EndpointSessions(endpoint, node, intake);
@@ -222,8 +222,8 @@ final class EndpointRequests implements ConnectionRequests {
     @Override
     public boolean isWithinLimits() {
         return !intake.isRefused()
-                && sessions.load().commands() <= endpoint.limits().commandsMax()
-                && sessions.load().bytes() <= endpoint.limits().commandBytesMax()
+                && sessions.load.commands() <= endpoint.limits().commandsMax()
+                && sessions.load.bytes() <= endpoint.limits().commandBytesMax()
                 && reads.unansweredCount() <= endpoint.limits().readsMax()
                 && channel.isWritable();
     }

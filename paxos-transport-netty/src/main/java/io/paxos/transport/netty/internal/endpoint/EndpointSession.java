@@ -54,8 +54,12 @@ final class EndpointSession implements SessionReceiver {
         private long bytes;
     }
 
-    private final SessionId id;
-    private final SessionId idInLog;
+    /** The id that the client has chosen. */
+    final SessionId id;
+
+    /** See {@link SessionUser#idInLog}. */
+    final SessionId idInLog;
+
     private final NodeChannel node;
 
     /** The {@link ReportedRange} when this attachment began. Earlier attachments may carry other keys. */
@@ -77,7 +81,7 @@ final class EndpointSession implements SessionReceiver {
     /** The request to the placement that this transaction waits for, or null. */
     private @Nullable CompletableFuture<Optional<String>> preparation;
 
-    private final SessionAdmission admission = new SessionAdmission(this::sendRejection);
+    final SessionAdmission admission = new SessionAdmission(this::sendRejection);
 
     /** The sequence number of the session's next command to apply, according to the reports sent to the client. */
     private long nextSequenceToApply;
@@ -93,16 +97,6 @@ final class EndpointSession implements SessionReceiver {
         this.idInLog = idInLog;
         this.id = id;
         this.node = node;
-    }
-
-    /** Returns the id that the client has chosen. */
-    SessionId id() {
-        return id;
-    }
-
-    /** See {@link SessionUser#idInLog}. */
-    SessionId idInLog() {
-        return idInLog;
     }
 
     /** Returns the form in which a command of the client enters the log. */
@@ -227,10 +221,6 @@ final class EndpointSession implements SessionReceiver {
         run.commands++;
         run.bytes += bytes;
         load.add(1, bytes);
-    }
-
-    SessionAdmission admission() {
-        return admission;
     }
 
     private void sendRejection(long sequence, boolean neverForwarded, String reason) {

@@ -40,7 +40,10 @@ final class EndpointSessions {
     private final Map<SessionId, EndpointSession> sessions = new LinkedHashMap<>();
 
     private final Map<SessionId, EndpointSession> sessionsByIdInLog = new HashMap<>();
-    private final EndpointSession.Load load = new EndpointSession.Load();
+
+    /** What all sessions together have in flight. */
+    final EndpointSession.Load load = new EndpointSession.Load();
+
     private final SessionAdmission.Validator validator = this::objectionTo;
 
     private ReportedRange reported = ReportedRange.ALL;
@@ -55,11 +58,6 @@ final class EndpointSessions {
         this.endpoint = endpoint;
         this.node = node;
         this.intake = intake;
-    }
-
-    /** Returns what all sessions together have in flight. */
-    EndpointSession.Load load() {
-        return load;
     }
 
     /**
@@ -86,9 +84,9 @@ final class EndpointSessions {
             session.forbid();
             return null;
         }
-        sessionsByIdInLog.put(session.idInLog(), session);
+        sessionsByIdInLog.put(session.idInLog, session);
         try {
-            node.gateway().attach(session.idInLog(), boot, session);
+            node.gateway().attach(session.idInLog, boot, session);
         } catch (IllegalArgumentException refused) {
             return "session " + id + ", " + refused.getMessage();
         }
@@ -106,26 +104,26 @@ final class EndpointSessions {
         }
         SessionUser user = node.login().user();
         SessionCensus census = node.gateway().sessionCensus();
-        return user.isDefault() ? !census.contains(user, session.idInLog()) : census.isForeign(user, session.idInLog());
+        return user.isDefault() ? !census.contains(user, session.idInLog) : census.isForeign(user, session.idInLog);
     }
 
     private boolean mayCollide(EndpointSession session) {
-        return endpoint.guard() != null && SessionUser.isReserved(session.idInLog());
+        return endpoint.guard() != null && SessionUser.isReserved(session.idInLog);
     }
 
     private boolean mayForward(EndpointSession session) {
         return !mayCollide(session)
-                || node.gateway().sessionCensus().mayForward(node.login().user(), session.idInLog());
+                || node.gateway().sessionCensus().mayForward(node.login().user(), session.idInLog);
     }
 
     /** Ends the attachment if another user has opened a session with its id in the meantime. */
     private boolean endIfForeign(EndpointSession session) {
         boolean isForeign = mayCollide(session)
                 && !session.isForbidden()
-                && node.gateway().sessionCensus().isForeign(node.login().user(), session.idInLog());
+                && node.gateway().sessionCensus().isForeign(node.login().user(), session.idInLog);
         if (isForeign) {
-            detach(session.id());
-            node.enqueue(new ClientMessage.Ended(session.id(), "the id of the session is taken"));
+            detach(session.id);
+            node.enqueue(new ClientMessage.Ended(session.id, "the id of the session is taken"));
         }
         return isForeign;
     }
@@ -134,14 +132,14 @@ final class EndpointSessions {
         EndpointSession session = sessions.get(id);
         if (session != null) {
             forget(session);
-            node.gateway().detach(session.idInLog(), session);
+            node.gateway().detach(session.idInLog, session);
         }
     }
 
     /** Detaches all sessions, after the connection has closed. */
     void detachAll() {
         for (EndpointSession session : sessions.values()) {
-            node.gateway().detach(session.idInLog(), session);
+            node.gateway().detach(session.idInLog, session);
         }
         sessions.clear();
         sessionsByIdInLog.clear();
@@ -149,10 +147,10 @@ final class EndpointSessions {
 
     /** Removes the session, including its commands that the node has not accepted yet. */
     private void forget(EndpointSession session) {
-        sessions.remove(session.id());
-        sessionsByIdInLog.remove(session.idInLog());
+        sessions.remove(session.id);
+        sessionsByIdInLog.remove(session.idInLog);
         session.releaseAll(load);
-        intake.dropCommandsOf(session.idInLog());
+        intake.dropCommandsOf(session.idInLog);
     }
 
     /**
@@ -167,7 +165,7 @@ final class EndpointSessions {
         boolean mayForward = false;
         boolean hasProbed = false;
         for (Command command : commands) {
-            boolean sameSession = session != null && session.id().equals(command.session());
+            boolean sameSession = session != null && session.id.equals(command.session());
             session = sameSession ? session : sessions.get(command.session());
             if (session != null && !sameSession) {
                 mayForward = mayForward(session);
@@ -200,20 +198,19 @@ final class EndpointSessions {
     }
 
     private boolean passesGate(Command command, EndpointSession session) {
-        TransactionGate gate = node.transactions();
-        return command.kind() != Command.Kind.TRANSACTION || gate == null || gate.admit(command, node.group(), session);
+        TransactionGate gate = node.transactions;
+        return command.kind() != Command.Kind.TRANSACTION || gate == null || gate.admit(command, node.group, session);
     }
 
     private boolean reserveOpening(EndpointSession session) {
-        return endpoint.guard() == null
-                || node.node().quota().reserve(node.login().user(), session.idInLog());
+        return endpoint.guard() == null || node.node.quota.reserve(node.login().user(), session.idInLog);
     }
 
     /** Returns whether the application's filter refuses one of the commands. */
     boolean filtersAny(List<Command> commands) {
         CommandFilter filter = endpoint.filter();
         return filter != null
-                && commands.stream().anyMatch(command -> filter.refusalOf(node.group(), command)
+                && commands.stream().anyMatch(command -> filter.refusalOf(node.group, command)
                         .isPresent());
     }
 
@@ -222,8 +219,7 @@ final class EndpointSessions {
         List<Command> valid = new ArrayList<>();
         for (Command command : commands) {
             EndpointSession session = sessionsByIdInLog.get(command.session());
-            if (session != null
-                    && session.admission().decide(command, validator) == SessionAdmission.Decision.FORWARD) {
+            if (session != null && session.admission.decide(command, validator) == SessionAdmission.Decision.FORWARD) {
                 valid.add(command);
             }
         }
@@ -239,7 +235,7 @@ final class EndpointSessions {
                     default -> Optional.empty();
                 };
         if (reason.isEmpty() && filter != null) {
-            reason = filter.refusalOf(node.group(), command);
+            reason = filter.refusalOf(node.group, command);
         }
         return reason.map(Objection::invalid).orElse(null);
     }
@@ -261,11 +257,11 @@ final class EndpointSessions {
         EndpointSession session = null;
         for (int i = 0; i < commands.size(); i++) {
             Command command = commands.get(i);
-            if (session == null || !session.idInLog().equals(command.session())) {
+            if (session == null || !session.idInLog.equals(command.session())) {
                 session = sessionsByIdInLog.get(command.session());
             }
             if (session != null) {
-                session.admission().onForwarded(command.sequence());
+                session.admission.onForwarded(command.sequence());
             }
         }
     }
@@ -275,7 +271,7 @@ final class EndpointSessions {
             case COMMAND, SESSION_OPEN, SESSION_CLOSE ->
                 command.payload().length <= node.gateway().commandBytesMax();
             case TRANSACTION ->
-                node.connection().version() >= ClientCodec.VERSION_WITH_TRANSACTIONS
+                node.connection.version() >= ClientCodec.VERSION_WITH_TRANSACTIONS
                         && command.payload().length <= node.gateway().commandBytesMax();
             case NO_OP,
                     MEMBERSHIP,
@@ -301,7 +297,7 @@ final class EndpointSessions {
     /** Converts the node's report into messages. Ignores the report if its session has since been detached. */
     void report(EndpointSession.Update update, ResponsePacker answers) {
         EndpointSession session = update.session();
-        if (sessions.get(session.id()) != session || endIfForeign(session)) {
+        if (sessions.get(session.id) != session || endIfForeign(session)) {
             return;
         }
         if (update instanceof EndpointSession.Update.Results results) {
@@ -309,33 +305,31 @@ final class EndpointSessions {
             session.releaseUpTo(highest, load);
             session.advanceNextSequence(highest + 1);
             reported = reported.after(results.results());
-            answers.results(session.id(), results.results());
+            answers.results(session.id, results.results());
         } else if (update instanceof EndpointSession.Update.Attached attached) {
             session.releaseAll(load);
             session.advanceNextSequence(attached.nextSequence());
             reported = reported.after(attached.cachedResults());
-            answers.attached(session.id(), attached.nextSequence(), attached.cachedResults());
+            answers.attached(session.id, attached.nextSequence(), attached.cachedResults());
         } else if (update instanceof EndpointSession.Update.Gap gap) {
             session.releaseAll(load);
-            answers.message(new ClientMessage.Gap(session.id(), gap.nextSequence()));
+            answers.message(new ClientMessage.Gap(session.id, gap.nextSequence()));
         } else if (update instanceof EndpointSession.Update.Refused refused) {
             session.releaseAll(load);
-            answers.message(new ClientMessage.Refused(session.id(), refused.firstSequence(), refused.why()));
+            answers.message(new ClientMessage.Refused(session.id, refused.firstSequence(), refused.why()));
         } else if (update instanceof EndpointSession.Update.Ended ended) {
             forget(session);
-            answers.message(new ClientMessage.Ended(session.id(), ended.why()));
+            answers.message(new ClientMessage.Ended(session.id, ended.why()));
         } else if (update instanceof EndpointSession.Update.Rejected rejected) {
             session.releaseAll(load);
-            if (node.connection().version() >= ClientCodec.VERSION_WITH_REJECTED) {
+            if (node.connection.version() >= ClientCodec.VERSION_WITH_REJECTED) {
                 answers.message(rejected.message());
             } else {
-                endpoint.warnings()
-                        .warn(
-                                RateLimitedLog.Kind.REFUSED,
-                                endpoint.name() + ": ended session " + session.id()
-                                        + " of an old client, which sees SESSION_EXPIRED: "
-                                        + FailureText.printable(
-                                                rejected.message().text()));
+                endpoint.warnings.warn(
+                        RateLimitedLog.Kind.REFUSED,
+                        endpoint.name() + ": ended session " + session.id
+                                + " of an old client, which sees SESSION_EXPIRED: "
+                                + FailureText.printable(rejected.message().text()));
                 session.deferRejection(rejected.message());
             }
         }

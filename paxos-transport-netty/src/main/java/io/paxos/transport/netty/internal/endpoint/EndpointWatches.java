@@ -62,8 +62,8 @@ final class EndpointWatches {
 
     EndpointWatches(NodeChannel node) {
         this.node = node;
-        this.channel = node.connection().channel();
-        this.memory = node.connection().memory();
+        this.channel = node.connection.channel();
+        this.memory = node.connection.memory();
         this.reads = new EndpointReads(node.gateway(), memory, group -> node.enqueue(new Evaluated(group)));
     }
 
@@ -76,13 +76,13 @@ final class EndpointWatches {
             return;
         }
         int watchesMax = ClientMessage.Subscribe.WATCHES_MAX;
-        int bytesMax = node.connection().endpoint().limits().frameBytesMax();
+        int bytesMax = node.connection.endpoint.limits().frameBytesMax();
         if (watches.size() >= watchesMax || queryBytes + query.length > bytesMax) {
             String limit = "a connection may watch " + watchesMax + " queries of " + bytesMax + " bytes in total";
             node.enqueue(EndpointReads.refusal(id, ReadRefusal.TOO_LARGE, limit));
             return;
         }
-        if (!memory.mayKeep(node.connection().keptBytes() + query.length)) {
+        if (!memory.mayKeep(node.connection.keptBytes() + query.length)) {
             node.enqueue(EndpointReads.refusal(id, ReadRefusal.OVERLOADED, "the memory for all clients is used up"));
             return;
         }
@@ -125,7 +125,7 @@ final class EndpointWatches {
         WatchedQuery removed = watches.remove(id);
         round.remove(id);
         if (removed != null) {
-            queryBytes -= removed.query().length;
+            queryBytes -= removed.query.length;
         }
         if (watches.isEmpty() && stopObserving != null) {
             stopObserving.run();
@@ -161,7 +161,7 @@ final class EndpointWatches {
         watches.forEach((id, watch) -> {
             if (evaluateAll || watch.isNew()) {
                 round.put(id, watch);
-                requests.add(new ReadRequest(id, level, READ_TIMEOUT_MILLIS, watch.query()));
+                requests.add(new ReadRequest(id, level, READ_TIMEOUT_MILLIS, watch.query));
             }
         });
         reads.defer(requests);

@@ -50,8 +50,7 @@ final class HostRequests implements ConnectionRequests {
             this.requests = new EndpointRequests(node);
             this.founding = founding;
             this.stopWatching = List.of(
-                    node.gateway().watchLeader(this::onLeader),
-                    node.node().watchEnd(() -> node.enqueue(REPLICA_ENDED)));
+                    node.gateway().watchLeader(this::onLeader), node.node.watchEnd(() -> node.enqueue(REPLICA_ENDED)));
         }
 
         private void onLeader(Optional<NodeId> leader) {
@@ -125,13 +124,11 @@ final class HostRequests implements ConnectionRequests {
     private void join(int number, FoundingId founding) {
         ServedNode replica = host.replica(number);
         JoinedGroup group = groups.get(number);
-        if (group != null && (group.node.node() != replica || !group.founding.equals(founding))) {
+        if (group != null && (group.node.node != replica || !group.founding.equals(founding))) {
             drop(group);
             group = null;
         }
-        if (replica == null
-                || founding.isNone()
-                || !founding.equals(replica.gateway().founding())) {
+        if (replica == null || founding.isNone() || !founding.equals(replica.gateway.founding())) {
             connection.send(number, new NotHosted(founding));
             return;
         }
@@ -150,8 +147,8 @@ final class HostRequests implements ConnectionRequests {
             current = groups.get(currentNumber);
         }
         if (!endIfNotServing(group)) {
-            EndpointContext endpoint = connection.endpoint();
-            ClientGateway gateway = replica.gateway();
+            EndpointContext endpoint = connection.endpoint;
+            ClientGateway gateway = replica.gateway;
             NodeId leader = gateway.leader().orElse(NodeId.NONE);
             connection.send(
                     number,
@@ -170,18 +167,18 @@ final class HostRequests implements ConnectionRequests {
     }
 
     private boolean endIfNotServing(JoinedGroup group) {
-        boolean hasEnded = !group.node.node().isServing();
+        boolean hasEnded = !group.node.node.isServing();
         if (hasEnded) {
             drop(group);
-            connection.send(group.node.group(), new NotHosted(group.founding));
+            connection.send(group.node.group, new NotHosted(group.founding));
         }
         return hasEnded;
     }
 
     private void drop(JoinedGroup group) {
-        groups.remove(group.node.group());
+        groups.remove(group.node.group);
         readers.remove(group);
-        connection.login().forgetGroup(group.node.group());
+        connection.login().forgetGroup(group.node.group);
         current = groups.get(currentNumber);
         group.node.close();
         group.stopWatching.forEach(Runnable::run);
@@ -218,11 +215,11 @@ final class HostRequests implements ConnectionRequests {
     }
 
     private void packOfGroup(NodeChannel node, Object update, ResponsePacker answers) {
-        JoinedGroup group = groups.get(node.group());
+        JoinedGroup group = groups.get(node.group);
         if (group == null || group.node != node || endIfNotServing(group)) {
             EndpointRequests.discard(update, connection.memory());
         } else {
-            answers.select(node.group(), node.gateway().agreedTimeMillis());
+            answers.select(node.group, node.gateway().agreedTimeMillis());
             group.requests.pack(update, answers);
         }
     }

@@ -14,10 +14,13 @@ final class NodeChannel {
     /** An update of a group above 0, in the {@link UpdateQueue}. */
     record GroupUpdate(NodeChannel channel, Object update) {}
 
-    private final EndpointConnection connection;
-    private final int group;
-    private final ServedNode node;
-    private final @Nullable TransactionGate transactions;
+    final EndpointConnection connection;
+    final int group;
+    final ServedNode node;
+
+    /** Null in a cluster with one log. */
+    final @Nullable TransactionGate transactions;
+
     private boolean isClosed;
 
     /** @param group 0 in a cluster with one log */
@@ -28,31 +31,13 @@ final class NodeChannel {
         this.node = node;
     }
 
-    EndpointConnection connection() {
-        return connection;
-    }
-
-    int group() {
-        return group;
-    }
-
     /** Returns whether other groups use the same connection, which therefore must not wait for this node. */
     boolean isShared() {
         return group != 0;
     }
 
-    ServedNode node() {
-        return node;
-    }
-
-    /** Returns null in a cluster with one log. */
-    @Nullable
-    TransactionGate transactions() {
-        return transactions;
-    }
-
     ClientGateway gateway() {
-        return node.gateway();
+        return node.gateway;
     }
 
     EndpointLogin login() {

@@ -22,7 +22,9 @@ final class PageBudget {
     private static final int NODE_PAGE_BYTES = 1 << 20;
 
     private final long bytesMax;
-    private final int reservationBytes;
+
+    /** The size of the largest page. Each read reserves it. */
+    final int reservationBytes;
 
     // Guarded by this.
     private final Set<Runnable> waiters = new LinkedHashSet<>();
@@ -32,11 +34,6 @@ final class PageBudget {
     PageBudget(long memoryBytesMax, int slotBytesMax) {
         this.bytesMax = memoryBytesMax / 2;
         this.reservationBytes = NODE_PAGE_BYTES + slotBytesMax;
-    }
-
-    /** Returns the size of the largest page. Each read reserves it. */
-    int reservationBytes() {
-        return reservationBytes;
     }
 
     /**

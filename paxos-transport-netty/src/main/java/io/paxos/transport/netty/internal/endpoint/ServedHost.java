@@ -61,7 +61,7 @@ final class ServedHost {
             return null;
         }
         Replica known = replicas.get(group);
-        if (known != null && known.node.gateway() == gateway) {
+        if (known != null && known.node.gateway == gateway) {
             return known.node;
         }
         SessionQuota quota = endpoint.newQuota(gateway);

@@ -10,9 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A node whose log the endpoint serves: its only node, or one start of a host's replica. Thread-safe. */
 final class ServedNode {
-    private final ClientGateway gateway;
-    private final @Nullable ServedLog log;
-    private final Quota quota;
+    final ClientGateway gateway;
+
+    /** The log, or null if clients may not read it. */
+    final @Nullable ServedLog log;
+
+    final Quota quota;
     private final Set<Runnable> endWatchers = ConcurrentHashMap.newKeySet();
     private volatile boolean hasEnded;
 
@@ -25,20 +28,6 @@ final class ServedNode {
         this.gateway = gateway;
         this.log = log;
         this.quota = quota;
-    }
-
-    ClientGateway gateway() {
-        return gateway;
-    }
-
-    /** Returns the log, or null if clients may not read it. */
-    @Nullable
-    ServedLog log() {
-        return log;
-    }
-
-    Quota quota() {
-        return quota;
     }
 
     /** Returns whether a replica still runs, and is a member of its group. */

@@ -40,7 +40,7 @@ final class TransactionGate {
         }
         long sequence = transaction.sequence();
         if (groups.get(0) != coordinator) {
-            session.admission().reject(sequence, "the transaction must begin with its part for group " + coordinator);
+            session.admission.reject(sequence, "the transaction must begin with its part for group " + coordinator);
             return false;
         }
         int missing = host.firstMissing(groups);
@@ -54,7 +54,7 @@ final class TransactionGate {
         }
         String denial = denialOf(groups);
         if (denial != null) {
-            session.admission().reject(sequence, denial);
+            session.admission.reject(sequence, denial);
             return false;
         }
         if (!host.hasTransactions()) {
@@ -70,7 +70,7 @@ final class TransactionGate {
         CompletableFuture<Optional<String>> asked = session.preparationOf(sequence);
         if (asked != null && asked.isDone()) {
             Optional<String> obstacle = asked.join().map(text -> ClientRefusals.UNAVAILABLE + text);
-            session.admission().reject(sequence, obstacle.orElse(problem));
+            session.admission.reject(sequence, obstacle.orElse(problem));
             return;
         }
         if (preparation.isDone()) {

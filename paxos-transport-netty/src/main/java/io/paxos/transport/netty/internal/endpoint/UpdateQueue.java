@@ -36,7 +36,7 @@ final class UpdateQueue {
     private long drainedBytes;
 
     UpdateQueue(EndpointContext endpoint) {
-        this.allResultBytes = endpoint.queuedResultBytes();
+        this.allResultBytes = endpoint.queuedResultBytes;
         this.capacityBytes = CAPACITY_BUDGETS * endpoint.memory().bytesMax();
     }
 

@@ -14,16 +14,12 @@ final class WatchedQuery {
     /** Longer answers are remembered by their SHA-256 hash. */
     private static final int VERBATIM_BYTES_MAX = 128;
 
-    private final byte[] query;
+    final byte[] query;
     private byte @Nullable [] fingerprint;
     private int answerLength;
 
     WatchedQuery(byte[] query) {
         this.query = query;
-    }
-
-    byte[] query() {
-        return query;
     }
 
     boolean isNew() {

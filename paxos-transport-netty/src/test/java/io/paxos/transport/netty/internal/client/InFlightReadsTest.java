@@ -66,9 +66,9 @@ class InFlightReadsTest {
             }
             if (i % 1_000 == 999) {
                 List<PendingRead> gone = new ArrayList<>();
-                asked.removeIf(read -> read.query().length == 3, gone::add);
+                asked.removeIf(read -> read.query.length == 3, gone::add);
                 long expected = open.values().stream()
-                        .filter(read -> read.query().length == 3)
+                        .filter(read -> read.query.length == 3)
                         .count();
                 assertEquals(expected, gone.size());
                 assertTrue(open.values().removeAll(gone) || gone.isEmpty());

@@ -44,7 +44,7 @@ class RemoteReadsTest {
 
         @Override
         public void complete(PendingRead read, ReadAnswer answer) {
-            told.add(read.query().length + " " + answer.status());
+            told.add(read.query.length + " " + answer.status());
             said = new String(answer.bytes(), StandardCharsets.US_ASCII);
         }
 

@@ -115,7 +115,7 @@ class ClientStreamFuzzTest {
             channel.advanceTimeBy(10, TimeUnit.SECONDS);
             channel.runScheduledPendingTasks();
             channel.finishAndReleaseAll();
-            assertEquals(0, served.unidentified().size());
+            assertEquals(0, served.unidentified.size());
             assertEquals(0, served.connections());
             assertEquals(List.of(), recorder.watchers);
         } catch (Throwable thrown) { // an Error counts as well

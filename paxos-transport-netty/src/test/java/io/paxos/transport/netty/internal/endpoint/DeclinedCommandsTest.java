@@ -73,7 +73,7 @@ class DeclinedCommandsTest {
     void aFullQueueDoesNotReportADeclinedCommandAsApplied() {
         byte[] cause = Decline.SKIPPED.encode("é".repeat(200));
         try (EmbeddedClient client = attach(5)) {
-            endpoint.queuedResultBytes().set(Long.MAX_VALUE / 2);
+            endpoint.queuedResultBytes.set(Long.MAX_VALUE / 2);
             receiver.results(List.of(
                     new SessionResult(2, Status.APPLIED, new Position(5, 0), cause),
                     new SessionResult(3, Status.DECLINED, new Position(5, 1), cause)));

@@ -64,7 +64,7 @@ class EndpointMemoryTest {
     void closedClientsHoldNothing() {
         clients.forEach(client -> client.connection.close());
         assertEquals(0, memory.bytes());
-        assertEquals(0, endpoint.queuedResultBytes().get());
+        assertEquals(0, endpoint.queuedResultBytes.get());
     }
 
     @Test
@@ -169,9 +169,7 @@ class EndpointMemoryTest {
 
         node.receivers.forEach(receiver -> receiver.results(results(2, 61, LARGE)));
 
-        assertEquals(
-                (4L * LIMIT / LARGE.length + 1) * LARGE.length,
-                endpoint.queuedResultBytes().get());
+        assertEquals((4L * LIMIT / LARGE.length + 1) * LARGE.length, endpoint.queuedResultBytes.get());
     }
 
     private static List<SessionResult> results(long first, long last, byte[] result) {

@@ -94,7 +94,7 @@ public final class CallRouter {
         this.routes = new RouteLoader(hosts, settings.nowMillis());
         this.queries = new RouteQueries(routes, hosts, rootLimiter, completer);
         this.groupCalls = new GroupCalls(settings, routes, this::use);
-        this.keyRouter = groupCalls.router();
+        this.keyRouter = groupCalls.router;
         this.oneLogCalls = new OneLogCalls(root, routes);
         this.isRootReady = () -> hasGroups() ? routes.table() != null : root.isLeaderKnown();
     }
@@ -141,7 +141,7 @@ public final class CallRouter {
         int number = groupOf(target);
         GroupClient group = groups.get(number);
         if (group != null) {
-            return group.log().leader();
+            return group.log.leader();
         }
         return number == 0 && !hasGroups() ? root.leader() : Optional.empty();
     }
@@ -230,12 +230,12 @@ public final class CallRouter {
             }
             group = new GroupClient(route, settings, hosts, limiterOf(number), completer, routes::reloadSoon);
             if (table.groupCount() > RENEWED_GROUPS_MAX) {
-                group.log().letSessionExpireWhenIdle();
+                group.log.letSessionExpireWhenIdle();
             }
             groups.put(number, group);
         }
         markChanged(group);
-        return group.log();
+        return group.log;
     }
 
     /** Fails a call that no repetition would help. */
@@ -266,13 +266,13 @@ public final class CallRouter {
         if (!parked.isEmpty()) {
             sweepParked(next -> refuseIfOver(next.call, nowMillis));
         }
-        busyGroups.removeIf(group -> !group.log().isBusy());
+        busyGroups.removeIf(group -> !group.log.isBusy());
         boolean ticksAll = nowMillis >= nextIdleTickMillis;
         if (ticksAll) {
             nextIdleTickMillis = nowMillis + groups.size() / IDLE_TICKS_PER_MILLI;
         }
         for (GroupClient group : ticksAll ? groups.values() : busyGroups) {
-            group.log().tick(nowMillis);
+            group.log.tick(nowMillis);
             markChanged(group);
         }
     }
@@ -282,7 +282,7 @@ public final class CallRouter {
         if (isOver && call.request() instanceof Call.WatchUpdate closed) {
             // The watch may have begun before another cluster took over.
             root.offer(closed);
-            groups.values().forEach(group -> group.log().offer(closed));
+            groups.values().forEach(group -> group.log.offer(closed));
         } else if (isOver) {
             String problem = routes.table() != null
                     ? "group " + groupOf(call.target()) + " is unknown, and group 0 did not confirm that in time: "
@@ -302,7 +302,7 @@ public final class CallRouter {
                 && keyRouter.isIdle()
                 && parked.stream().noneMatch(next -> next.call.request() instanceof Call.Submission)) {
             root.close();
-            groups.values().forEach(group -> group.log().close());
+            groups.values().forEach(group -> group.log.close());
             groups.values().forEach(this::markChanged);
         }
         root.flush(hasGroups() ? denials.withLog(denialOfRoot()) : denials, nowMillis);
@@ -313,7 +313,7 @@ public final class CallRouter {
         }
         for (GroupClient group = changedGroups.poll(); group != null; group = changedGroups.poll()) {
             group.flush(denials, nowMillis);
-            if (group.log().isBusy()) {
+            if (group.log.isBusy()) {
                 busyGroups.add(group);
             }
         }
@@ -347,7 +347,7 @@ public final class CallRouter {
 
     private boolean anyGroup(Predicate<LogClient> condition) {
         return !groups.isEmpty()
-                && groups.values().stream().map(GroupClient::log).anyMatch(condition);
+                && groups.values().stream().map(group -> group.log).anyMatch(condition);
     }
 
     /** Refuses further commands, and closes the sessions after the submitted ones. */
@@ -362,7 +362,7 @@ public final class CallRouter {
     /** Ends all calls at once. */
     public void abandon() {
         root.abandon();
-        groups.values().forEach(group -> group.log().abandon());
+        groups.values().forEach(group -> group.log.abandon());
         keyRouter.refuseHeld(new Refused(CommandOutcome.Reason.CLOSED, Call.CLOSED_TEXT));
         parked.forEach(next -> refuseAsClosed(next.call));
         parked.clear();
@@ -424,7 +424,7 @@ public final class CallRouter {
         boolean isSameCluster = routes.table() != null;
         RouteTable next = routes.onRoutes(answer);
         if (next != null) {
-            hosts.setHosts(next.hosts());
+            hosts.setHosts(next.hosts);
             List<RoutedCall> moved = new ArrayList<>();
             for (int number : List.copyOf(groups.keySet())) {
                 moved.addAll(follow(number, next.group(number), isSameCluster));
@@ -433,7 +433,7 @@ public final class CallRouter {
             sweepParked(each -> route(each.call));
         }
         RouteTable table = routes.table();
-        if (answer.confirmation() != 0 && table != null && table.revision() >= answer.revision()) {
+        if (answer.confirmation() != 0 && table != null && table.revision >= answer.revision()) {
             sweepParked(each -> denyIfOlder(each, answer.confirmation()));
             queries.onConfirmed(answer.confirmation(), table);
             routes.onConfirmed(answer.confirmation());
@@ -450,7 +450,7 @@ public final class CallRouter {
         }
         group.follow(route);
         markChanged(group);
-        return hasSameKeys ? List.of() : group.log().takeOutside(route.hashSlots());
+        return hasSameKeys ? List.of() : group.log.takeOutside(route.hashSlots());
     }
 
     private void delete(int number) {

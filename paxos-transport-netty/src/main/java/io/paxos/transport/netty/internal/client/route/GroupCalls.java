@@ -23,18 +23,15 @@ final class GroupCalls implements KeyRouter.Port {
     private final ClientSettings settings;
     private final RouteLoader routes;
     private final IntFunction<@Nullable LogClient> logs;
-    private final KeyRouter router = new KeyRouter(this, RETRY_MILLIS);
+
+    /** The router of the commands. Run it before the groups are flushed. */
+    final KeyRouter router = new KeyRouter(this, RETRY_MILLIS);
 
     /** @param logs returns a group's client for a call, or null if the routes lack the group */
     GroupCalls(ClientSettings settings, RouteLoader routes, IntFunction<@Nullable LogClient> logs) {
         this.settings = settings;
         this.routes = routes;
         this.logs = logs;
-    }
-
-    /** Returns the router of the commands. Run it before the groups are flushed. */
-    KeyRouter router() {
-        return router;
     }
 
     /**

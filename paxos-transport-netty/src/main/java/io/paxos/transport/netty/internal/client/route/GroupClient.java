@@ -38,7 +38,7 @@ final class GroupClient {
     /** One link for each host that has had a replica. */
     private final List<ReplicaLink> links = new ArrayList<>();
 
-    private final LogClient log;
+    final LogClient log;
     private GroupRoute route;
 
     /** The log of the session. It stays set while the group is stopped. */
@@ -60,10 +60,6 @@ final class GroupClient {
         this.createdMillis = settings.nowMillis();
         this.log = new LogClient(settings, links, limiter, completer, this::describe);
         follow(route);
-    }
-
-    LogClient log() {
-        return log;
     }
 
     /** Records that the group needs a {@link #flush}. Returns false if that was known. */

@@ -87,7 +87,7 @@ final class RouteLoader {
         if (host == null) {
             return;
         }
-        long revision = known == null ? 0 : known.revision();
+        long revision = known == null ? 0 : known.revision;
         if (isPollDue) {
             isUrgent = false;
             lastAskedMillis = nowMillis;
@@ -108,7 +108,7 @@ final class RouteLoader {
         }
         isAnswered = true;
         RouteTable known = table;
-        if (routes.hosts().isEmpty() || (known != null && routes.revision() <= known.revision())) {
+        if (routes.hosts().isEmpty() || (known != null && routes.revision() <= known.revision)) {
             return null;
         }
         table = new RouteTable(routes);

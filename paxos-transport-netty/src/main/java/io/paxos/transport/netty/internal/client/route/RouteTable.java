@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class RouteTable {
     static final String NO_KEYS = "no group of this cluster owns keys; call group";
 
-    private final long revision;
-    private final List<HostRoute> hosts;
+    final long revision;
+    final List<HostRoute> hosts;
     private final Map<Integer, GroupRoute> groups = new HashMap<>();
     private final KeyRanges<GroupRoute> keys;
 
@@ -27,14 +27,6 @@ public final class RouteTable {
         this.hosts = routes.hosts();
         this.keys = new KeyRanges<>(routes.groups(), GroupRoute::firstHashSlot, GroupRoute::hashSlotCount);
         routes.groups().forEach(group -> groups.put(group.number(), group));
-    }
-
-    long revision() {
-        return revision;
-    }
-
-    List<HostRoute> hosts() {
-        return hosts;
     }
 
     public @Nullable GroupRoute group(int number) {
