@@ -3,7 +3,6 @@ package io.paxos.examples.admin;
 
 import static io.paxos.examples.cli.BadFlagException.checkFlag;
 
-import io.paxos.examples.cli.BadFlagException;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -63,14 +62,8 @@ public final class HostCommand {
             @Option(names = "--zone", paramLabel = "ZONE") @Nullable String zone,
             @Mixin LayoutOptions.WaitOption wait)
             throws IOException, InterruptedException {
-        if (successor == null) {
-            checkFlag(zone == null, "--zone needs a new host; change a zone with host add");
-            return change(List.of("replace", host), null, wait);
-        }
-        if (address == null) {
-            throw new BadFlagException("the address of " + successor + " is missing");
-        }
-        return change(List.of("replace", host, successor, address), zone, wait);
+        checkFlag(successor != null || zone == null, "--zone needs a new host; change a zone with host add");
+        return change(MemberCommand.replacementOf(host, successor, address), zone, wait);
     }
 
     private int change(List<String> arguments, @Nullable String zone, LayoutOptions.WaitOption wait)

@@ -8,7 +8,6 @@ import static io.paxos.examples.cli.BadFlagException.validateFlags;
 import io.paxos.examples.admin.ChangeClient.ChangeEnd;
 import io.paxos.examples.admin.ChangeClient.ChangeKind;
 import io.paxos.examples.admin.ChangeClient.ChangeReport;
-import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.Main;
 import io.paxos.transport.netty.internal.operator.MemberListing;
@@ -94,13 +93,13 @@ public final class MemberCommand {
                     String address,
             @Mixin ChangeOptions options)
             throws IOException, InterruptedException {
-        if (successor == null) {
-            return change(List.of("replace", node), options);
-        }
-        if (address == null) {
-            throw new BadFlagException("the address of " + successor + " is missing");
-        }
-        return change(List.of("replace", node, successor, address), options);
+        return change(replacementOf(node, successor, address), options);
+    }
+
+    /** Returns the words of a request that replaces a member or a host. */
+    static List<String> replacementOf(String node, @Nullable String successor, @Nullable String address) {
+        checkFlag(successor == null || address != null, "the address of " + successor + " is missing");
+        return successor == null ? List.of("replace", node) : List.of("replace", node, successor, address);
     }
 
     @Command(name = "remove", description = "Removes a voter or a learner.")
@@ -181,12 +180,10 @@ public final class MemberCommand {
 
     /** Checks the arguments, and returns them in the syntax of {@code MEMBER}. */
     private String requestOf(List<String> edit, ChangeOptions options) {
-        if (options.baseVersion != null && options.baseVersion < 1) {
-            throw new BadFlagException("--base-version: " + options.baseVersion + " is below 1");
-        }
-        if (options.waitSeconds != null && options.waitSeconds < 0) {
-            throw new BadFlagException("--wait: " + options.waitSeconds + " is negative");
-        }
+        Long base = options.baseVersion;
+        checkFlag(base == null || base >= 1, "--base-version: " + base + " is below 1");
+        Integer wait = options.waitSeconds;
+        checkFlag(wait == null || wait >= 0, "--wait: " + wait + " is negative");
         List<String> words = new ArrayList<>(edit);
         if (options.quorums != null) {
             words.addAll(List.of("QUORUMS", options.quorums));

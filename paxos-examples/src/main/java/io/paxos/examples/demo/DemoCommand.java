@@ -248,11 +248,11 @@ public final class DemoCommand implements Callable<Integer> {
                 }
                 if (System.nanoTime() > deadline) {
                     throw new OperatorException(
-                            member.id() + " does not answer after " + seconds + " s; its log is " + member.log());
+                            member.id + " does not answer after " + seconds + " s; its log is " + member.log);
                 }
             }
             if (!member.isRemoved()) {
-                leader = InfoParser.field(RespProbe.ask(member.clientPort(), "INFO"), "leader");
+                leader = InfoParser.field(RespProbe.ask(member.clientPort, "INFO"), "leader");
             }
         }
         return leader;
@@ -270,9 +270,9 @@ public final class DemoCommand implements Callable<Integer> {
         if (example == null) {
             return;
         }
-        Integer pagePort = adminPorts.get(NodeId.parse(example.id()));
+        Integer pagePort = adminPorts.get(NodeId.parse(example.id));
         if (pagePort != null) {
-            print("%nThe status page of %s is at http://127.0.0.1:%d/%n", example.id(), pagePort);
+            print("%nThe status page of %s is at http://127.0.0.1:%d/%n", example.id, pagePort);
         }
         print("%nCtrl-C stops the nodes.%n");
     }
@@ -281,7 +281,7 @@ public final class DemoCommand implements Callable<Integer> {
     private @Nullable DemoNode suggestForGroups(List<DemoNode> members) {
         for (DemoNode member : members) {
             String role = member.isRemoved() ? "removed" : member.describeGroups();
-            print("  %s  pid %-8d redis-cli -c -p %d   %s%n", member.id(), member.pid(), member.clientPort(), role);
+            print("  %s  pid %-8d redis-cli -c -p %d   %s%n", member.id, member.pid(), member.clientPort, role);
         }
         List<DemoNode> hosts =
                 members.stream().filter(member -> !member.isRemoved()).toList();
@@ -290,19 +290,19 @@ public final class DemoCommand implements Callable<Integer> {
         }
         Optional<DemoNode> redirecting = hosts.stream()
                 .filter(host ->
-                        RespProbe.ask(host.clientPort(), "EXISTS greeting").startsWith("-MOVED"))
+                        RespProbe.ask(host.clientPort, "EXISTS greeting").startsWith("-MOVED"))
                 .findFirst();
         DemoNode example = redirecting.orElse(hosts.get(0));
-        int port = example.clientPort();
+        int port = example.clientPort;
         print("%nTry, in another terminal:%n");
         suggest("redis-cli -c -p " + port + " set greeting hello", "-c follows redirects");
         if (redirecting.isPresent()) {
-            suggest("redis-cli -p " + port + " get greeting", "MOVED: this key is not on " + example.id());
+            suggest("redis-cli -p " + port + " get greeting", "MOVED: this key is not on " + example.id);
         }
         suggest("redis-cli -p " + port + " cluster nodes", "the hash slots of each host");
         if (hosts.size() > 2) {
             DemoNode other = hosts.get((hosts.indexOf(example) + 1) % hosts.size());
-            suggest("kill -9 " + other.pid(), "the groups of " + other.id() + " elect new leaders");
+            suggest("kill -9 " + other.pid(), "the groups of " + other.id + " elect new leaders");
         }
         print("  redis-cli -c -p %d get greeting%n", port);
         return example;
@@ -315,8 +315,8 @@ public final class DemoCommand implements Callable<Integer> {
     /** Lists the nodes and suggests commands. Returns the node that they use, or null if all are removed. */
     private @Nullable DemoNode suggestForOneLog(List<DemoNode> members, String leader) {
         for (DemoNode member : members) {
-            String role = member.id().equals(leader) ? "   leader" : member.isRemoved() ? "   removed" : "";
-            print("  %s  pid %-8d redis-cli -p %d%s%n", member.id(), member.pid(), member.clientPort(), role);
+            String role = member.id.equals(leader) ? "   leader" : member.isRemoved() ? "   removed" : "";
+            print("  %s  pid %-8d redis-cli -p %d%s%n", member.id, member.pid(), member.clientPort, role);
         }
         // The suggested commands use followers, so that they still work after the leader is killed.
         List<DemoNode> followersFirst = new ArrayList<>(members);
@@ -324,12 +324,10 @@ public final class DemoCommand implements Callable<Integer> {
         if (followersFirst.isEmpty()) {
             return null;
         }
-        followersFirst.sort(
-                Comparator.comparing((DemoNode member) -> member.id().equals(leader)));
+        followersFirst.sort(Comparator.comparing((DemoNode member) -> member.id.equals(leader)));
         print("%nTry, in another terminal:%n");
-        int firstPort = followersFirst.get(0).clientPort();
-        int secondPort =
-                followersFirst.get(Math.min(1, followersFirst.size() - 1)).clientPort();
+        int firstPort = followersFirst.get(0).clientPort;
+        int secondPort = followersFirst.get(Math.min(1, followersFirst.size() - 1)).clientPort;
         print("  redis-cli -p %d set greeting hello%n", firstPort);
         print("  redis-cli -p %d get greeting%n", secondPort);
         if (protocol.survivesOneFailure(nodes) && followersFirst.size() > 2) {

@@ -30,9 +30,9 @@ final class DemoNode {
     private static final long STOP_TIMEOUT_SECONDS = 5;
     private static final int SIGKILL_EXIT_CODE = 128 + 9;
 
-    private final String id;
-    private final int clientPort;
-    private final Path log;
+    final String id;
+    final int clientPort;
+    final Path log;
     private final List<String> command;
     private volatile @Nullable Process process;
     private boolean removed;
@@ -45,12 +45,8 @@ final class DemoNode {
         this.log = home.resolve(id + ".log");
         this.command = ThisProgram.command(List.of());
         command.addAll(List.of("server", "--id", id, "--cluster", cluster.toString()));
-        command.addAll(List.of(
-                "--cluster-name",
-                CLUSTER_NAME.name(),
-                "--data",
-                home.resolve(id).toString()));
-        command.addAll(List.of("--port", Integer.toString(clientPort)));
+        command.addAll(List.of("--cluster-name", CLUSTER_NAME.name()));
+        command.addAll(List.of("--data", home.resolve(id).toString(), "--port", Integer.toString(clientPort)));
         command.addAll(options);
         if (tls != null) {
             command.addAll(List.of("--tls-certificate", tls.certificate().toString()));
@@ -94,18 +90,6 @@ final class DemoNode {
                 process.destroyForcibly();
             }
         }
-    }
-
-    String id() {
-        return id;
-    }
-
-    int clientPort() {
-        return clientPort;
-    }
-
-    Path log() {
-        return log;
     }
 
     long pid() {

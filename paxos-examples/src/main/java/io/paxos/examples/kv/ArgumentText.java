@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.login.SecretText;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -35,10 +36,7 @@ final class ArgumentText {
     }
 
     private static String decode(byte[] content) {
-        int mark = content.length < 2
-                ? 0
-                : Short.toUnsignedInt(ByteBuffer.wrap(content).getShort());
-        if (mark == 0xfeff || mark == 0xfffe) {
+        if (!SecretText.charsetOf(content).equals(StandardCharsets.UTF_8)) {
             return new String(content, StandardCharsets.UTF_16);
         }
         try {

@@ -27,7 +27,7 @@ public final class SecretText {
     }
 
     /** Returns UTF-16 if the content begins with its byte order mark, and otherwise UTF-8. */
-    static Charset charsetOf(byte[] content) {
+    public static Charset charsetOf(byte[] content) {
         int mark = content.length < 2
                 ? 0
                 : Short.toUnsignedInt(ByteBuffer.wrap(content).getShort());

@@ -110,12 +110,7 @@ public record UserRight(ClientRight level, List<GroupRange> groups) {
     }
 
     private boolean covers(int first, int last) {
-        for (GroupRange range : groups) {
-            if (range.first <= first && last <= range.last) {
-                return true;
-            }
-        }
-        return !isLimited();
+        return !isLimited() || groups.stream().anyMatch(range -> range.first <= first && last <= range.last);
     }
 
     /** Returns whether this right allows everything that the other one allows. */

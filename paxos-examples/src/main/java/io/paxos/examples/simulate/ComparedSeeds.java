@@ -23,9 +23,7 @@ record ComparedSeeds(ComparisonFlags flags, RunOptions options, Output output) {
         List<PaxosVariant> variants = flags.variants(options);
         Conflicts conflicts = flags.conflicts(variants);
         AtomicLong passedSeeds = new AtomicLong();
-        InterruptSummary summary =
-                new InterruptSummary(output.out(), () -> passedSeeds + " of " + count + " seeds passed");
-        try {
+        return InterruptSummary.during(output.out(), () -> passedSeeds + " of " + count + " seeds passed", () -> {
             for (long offset = 0; offset < count; offset++) {
                 long seed = firstSeed + offset;
                 List<ComparisonResult> results = variants.stream()
@@ -41,9 +39,7 @@ record ComparedSeeds(ComparisonFlags flags, RunOptions options, Output output) {
             }
             output.out().println("verdict: every property held in " + count + " seeds of " + variants);
             return Finding.GOOD;
-        } finally {
-            summary.cancel();
-        }
+        });
     }
 
     private void print(ComparisonReport report, long seed) {

@@ -12,14 +12,10 @@ enum Finding {
     /** A property did not hold. */
     VIOLATION(1);
 
-    private final int exitCode;
+    final int exitCode;
 
     Finding(int exitCode) {
         this.exitCode = exitCode;
-    }
-
-    int exitCode() {
-        return exitCode;
     }
 
     static Finding of(SimulationResult result) {

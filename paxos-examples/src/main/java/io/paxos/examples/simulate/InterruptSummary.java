@@ -7,19 +7,24 @@ import java.util.function.Supplier;
 /** Prints the result so far if the JVM shuts down during a run, as it does after Ctrl-C. */
 final class InterruptSummary {
 
-    private final Thread hook;
-
-    /** Registers the summary. The shutdown thread calls the supplier. */
-    InterruptSummary(PrintWriter out, Supplier<String> summary) {
-        hook = new Thread(() -> out.println("interrupted: " + summary.get()), "simulate-shutdown");
-        Runtime.getRuntime().addShutdownHook(hook);
+    interface Run<T, E extends Exception> {
+        T call() throws E;
     }
 
-    void cancel() {
+    private InterruptSummary() {}
+
+    /** Returns the result of the run. The shutdown thread calls the supplier. */
+    static <T, E extends Exception> T during(PrintWriter out, Supplier<String> summary, Run<T, E> run) throws E {
+        Thread hook = new Thread(() -> out.println("interrupted: " + summary.get()), "simulate-shutdown");
+        Runtime.getRuntime().addShutdownHook(hook);
         try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException shuttingDown) {
-            // The hook is already printing.
+            return run.call();
+        } finally {
+            try {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } catch (IllegalStateException shuttingDown) {
+                // The hook is already printing.
+            }
         }
     }
 }

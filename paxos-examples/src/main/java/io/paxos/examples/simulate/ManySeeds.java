@@ -62,12 +62,7 @@ final class ManySeeds {
     }
 
     Finding run() throws InterruptedException {
-        InterruptSummary summary = new InterruptSummary(output.out(), this::resultSoFar);
-        try {
-            return runSeeds();
-        } finally {
-            summary.cancel();
-        }
+        return InterruptSummary.during(output.out(), this::resultSoFar, this::runSeeds);
     }
 
     /**

@@ -31,16 +31,11 @@ record OneSeed(RunOptions flags, Simulation<?, ?, ?> simulation, SimulationOptio
         Recording recording = output.newRecording();
         Progress progress = new Progress();
         String replay = flags.replayLine(seed, options);
-        InterruptSummary summary = new InterruptSummary(
+        SimulationResult result = InterruptSummary.during(
                 output.out(),
                 () -> "seed " + seed + " violated nothing in " + progress.reachedMicros / 1_000
-                        + " ms of virtual time; linearizability was not checked | replay: " + replay);
-        SimulationResult result;
-        try {
-            result = simulation.alsoJudging(() -> List.of(recording, progress)).run(seed);
-        } finally {
-            summary.cancel();
-        }
+                        + " ms of virtual time; linearizability was not checked | replay: " + replay,
+                () -> simulation.alsoJudging(() -> List.of(recording, progress)).run(seed));
         print("seed %d: %s", seed, result.cluster());
         print("%s", "");
         for (Figures.Row row : recording.figures().rows()) {

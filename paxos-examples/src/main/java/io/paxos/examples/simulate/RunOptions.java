@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -84,9 +85,7 @@ final class RunOptions {
         private static final long serialVersionUID = 1;
 
         FaultNames() {
-            for (FaultClass each : FaultClass.values()) {
-                add(each.name());
-            }
+            super(Stream.of(FaultClass.values()).map(FaultClass::name).toList());
         }
     }
 

@@ -69,7 +69,7 @@ public final class SimulateCommand extends Subcommand implements Callable<Intege
         run.warnOfUnusedFlags(output.err());
         try {
             Finding finding = seeds == null ? runOne(output) : runMany(output, seeds);
-            return finding.exitCode();
+            return finding.exitCode;
         } catch (UncheckedIOException e) {
             err().println("paxos-kv simulate: " + e.getMessage());
             return CommandLine.ExitCode.SOFTWARE;

@@ -149,10 +149,9 @@ public final class HostBackend implements KvBackend {
     @Override
     public ServerHealth health() {
         PaxosHost<KvStateMachine> host = host();
-        if (host == null) {
-            return new ServerHealth(true, false, List.of("this host is reading its placement"));
-        }
-        return ServerHealth.of(host);
+        return host == null
+                ? new ServerHealth(true, false, List.of("this host is reading its placement"))
+                : ServerHealth.of(host);
     }
 
     @Override

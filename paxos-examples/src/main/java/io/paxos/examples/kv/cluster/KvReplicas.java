@@ -19,7 +19,6 @@ import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionCensus;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,10 +52,9 @@ final class KvReplicas implements AutoCloseable {
     private final Map<Integer, KvReplica> byGroup = new ConcurrentHashMap<>();
     private final AtomicLong storeBytes = new AtomicLong();
 
-    /** The replicas that have worked since their last poll, or have keys that expire. Guarded by {@link #pollLock}. */
-    private Set<KvReplica> polled = new HashSet<>();
+    /** The replicas that have worked since their last poll, or have keys that expire. */
+    private final Set<KvReplica> polled = ConcurrentHashMap.newKeySet();
 
-    private final Object pollLock = new Object();
     private final ScheduledExecutorService timer;
     private final List<Runnable> refreshTasks = new CopyOnWriteArrayList<>();
     private long refreshDueNanos = System.nanoTime();
@@ -105,31 +103,17 @@ final class KvReplicas implements AutoCloseable {
             public void applied(long nanos, int commands) {
                 replica.onApplied();
                 replica.countBytes();
-                pollSoon(replica);
+                polled.add(replica);
             }
 
             @Override
             public void sampled(NodeCounts counts) {
-                pollSoon(replica); // It may have installed a snapshot.
+                polled.add(replica); // It may have installed a snapshot.
             }
         });
         replica.countBytes();
-        pollSoon(replica);
+        polled.add(replica);
         return replica;
-    }
-
-    private void pollSoon(KvReplica replica) {
-        synchronized (pollLock) {
-            polled.add(replica);
-        }
-    }
-
-    private Set<KvReplica> takePolled() {
-        synchronized (pollLock) {
-            Set<KvReplica> taken = polled;
-            polled = new HashSet<>();
-            return taken;
-        }
     }
 
     private void poll(long nowNanos) {
@@ -138,14 +122,15 @@ final class KvReplicas implements AutoCloseable {
             byGroup.keySet().forEach(this::find);
             host.groups().forEach(group -> find(group.number()));
             // A failed poll may have skipped some.
-            byGroup.values().stream().filter(KvReplica::hasDeadline).forEach(this::pollSoon);
+            byGroup.values().stream().filter(KvReplica::hasDeadline).forEach(polled::add);
             findFullVoters();
             refreshTasks.forEach(Runnable::run);
         }
-        for (KvReplica replica : takePolled()) {
+        for (KvReplica replica : List.copyOf(polled)) {
+            polled.remove(replica);
             replica.countBytes();
             if (replica.hasDeadline()) {
-                pollSoon(replica);
+                polled.add(replica);
             }
             replica.log.poll(nowNanos);
         }

@@ -25,7 +25,7 @@ public record OnceName(SessionUser user, String client, SessionId session, long 
 
     public static OnceName of(String userName, String client) {
         SessionUser user = SessionUser.named(userName);
-        ByteBuffer hash = ByteBuffer.wrap(sha256(DOMAIN + client));
+        ByteBuffer hash = ByteBuffer.wrap(Sha256.of((DOMAIN + client).getBytes(StandardCharsets.ISO_8859_1)));
         long tag = hash.getLong();
         return new OnceName(
                 user, client, user.idInLog(new SessionId(0, tag == 0 ? 1 : tag)), hash.getLong(), hash.getLong());
@@ -39,9 +39,5 @@ public record OnceName(SessionUser user, String client, SessionId session, long 
     /** See {@link io.paxos.session.SessionCensus#mayForward}. */
     boolean mayForward(ClientGateway node) {
         return node.sessionCensus().mayForward(user, session);
-    }
-
-    private static byte[] sha256(String text) {
-        return Sha256.of(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 }

@@ -5,7 +5,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -124,7 +123,7 @@ public final class KvListener implements AutoCloseable {
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .handler(new Admission())
-                .childHandler(clientInitializer());
+                .childHandler(new ClientInitializer());
         var bindResult = bootstrap.bind(address).awaitUninterruptibly();
         if (!bindResult.isSuccess()) {
             throw new IOException(
@@ -174,21 +173,19 @@ public final class KvListener implements AutoCloseable {
         }
     }
 
-    private ChannelHandler clientInitializer() {
-        return new ChannelInitializer<Channel>() {
-            @Override
-            @SuppressWarnings("FutureReturnValueIgnored") // the refused client may have disconnected
-            protected void initChannel(Channel channel) {
-                if (channel.attr(REFUSED).get()) {
-                    channel.writeAndFlush(channel.alloc().buffer().writeBytes(TOO_MANY_CLIENTS))
-                            .addListener(ChannelFutureListener.CLOSE);
-                    return;
-                }
-                clients.add(channel);
-                KeepAlive.CLIENTS.applyTo(channel);
-                KvConnection.serve(channel, port);
+    private final class ClientInitializer extends ChannelInitializer<Channel> {
+        @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // the refused client may have disconnected
+        protected void initChannel(Channel channel) {
+            if (channel.attr(REFUSED).get()) {
+                channel.writeAndFlush(channel.alloc().buffer().writeBytes(TOO_MANY_CLIENTS))
+                        .addListener(ChannelFutureListener.CLOSE);
+                return;
             }
-        };
+            clients.add(channel);
+            KeepAlive.CLIENTS.applyTo(channel);
+            KvConnection.serve(channel, port);
+        }
     }
 
     /** Closes the connections that have lost a right. Call it after the users have changed. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.resp;
 
+import static java.util.HexFormat.isHexDigit;
+
 import java.io.ByteArrayOutputStream;
 import java.text.ParseException;
 import java.util.ArrayList;
@@ -69,7 +71,7 @@ final class InlineCommand {
 
     private int readEscape() {
         byte b = line[position++];
-        if (b == 'x' && position + 1 < line.length && isHex(line[position]) && isHex(line[position + 1])) {
+        if (b == 'x' && position + 1 < line.length && isHexDigit(line[position]) && isHexDigit(line[position + 1])) {
             int value = Character.digit(line[position], 16) * 16 + Character.digit(line[position + 1], 16);
             position += 2;
             return value;
@@ -82,10 +84,6 @@ final class InlineCommand {
             case 'a' -> 7;
             default -> b;
         };
-    }
-
-    private static boolean isHex(byte b) {
-        return Character.digit(b, 16) >= 0;
     }
 
     private static boolean isBlank(byte b) {

@@ -4,6 +4,7 @@ package io.paxos.examples.kv.store;
 import io.paxos.examples.kv.resp.Decimal;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.kv.store.KvCommand.Operation;
+import io.paxos.examples.kv.store.ScanPage.Cursors;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -120,7 +121,13 @@ public final class KvStore {
             case TYPE -> RespReply.status(has(command.argument(0)) ? "string" : "none");
             case KEYS -> keys(command.argument(0));
             case SCAN ->
-                ScanPage.read(keyspace, command.number(0), command.number(1), command.argument(2), matchBudget);
+                ScanPage.read(
+                        keyspace,
+                        Cursors.WHOLE,
+                        command.number(0),
+                        command.number(1),
+                        command.argument(2),
+                        matchBudget);
             case WATCH -> RespReply.integer(keyspace.watchedKeys().watch(command.arguments()));
             case UNCHANGED -> booleanReply(isUnchanged(command));
             case REPLY -> command.argument(0);

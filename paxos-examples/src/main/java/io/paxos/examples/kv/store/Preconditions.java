@@ -4,6 +4,7 @@ package io.paxos.examples.kv.store;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,16 +28,10 @@ public final class Preconditions {
 
     /** Returns the reason for a refusal, and changes nothing. */
     static Optional<String> check(Keyspace keyspace, List<byte[]> commands) {
-        for (byte[] encoded : commands) {
-            Operation operation = Operation.of(encoded);
-            String refusal = operation == Operation.MSETNX || operation == Operation.UNCHANGED
-                    ? refusalOf(keyspace, encoded)
-                    : null;
-            if (refusal != null) {
-                return Optional.of(refusal);
-            }
-        }
-        return Optional.empty();
+        return commands.stream()
+                .filter(each -> Operation.of(each) == Operation.MSETNX || Operation.of(each) == Operation.UNCHANGED)
+                .flatMap(condition -> Stream.ofNullable(refusalOf(keyspace, condition)))
+                .findFirst();
     }
 
     private static @Nullable String refusalOf(Keyspace keyspace, byte[] encoded) {

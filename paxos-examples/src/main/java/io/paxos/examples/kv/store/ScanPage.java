@@ -61,10 +61,6 @@ public final class ScanPage {
     }
 
     /** Inspects about {@code count} keys, and returns the reply: the next cursor and the keys that match. */
-    static byte[] read(Keyspace keyspace, long cursor, long count, byte[] pattern, MatchBudget budget) {
-        return read(keyspace, Cursors.WHOLE, cursor, count, pattern, budget);
-    }
-
     static byte[] read(
             Keyspace keyspace, Cursors cursors, long cursor, long count, byte[] pattern, MatchBudget budget) {
         ScanPage page = new ScanPage(cursors, cursor, count, pattern, budget);
