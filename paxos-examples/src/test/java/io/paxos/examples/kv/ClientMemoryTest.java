@@ -14,6 +14,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.redis.EmbeddedKv;
 import io.paxos.examples.kv.redis.KvConnection;
+import io.paxos.examples.kv.redis.ReadRun;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvStore;
 import io.paxos.transport.netty.internal.guard.MemoryBudget;
@@ -49,6 +50,7 @@ class ClientMemoryTest {
     private final KvConnection.Port port = EmbeddedKv.port(new QueuedLog(), memory);
     private final List<Client> clients = new ArrayList<>();
     private long peakBytes;
+    private boolean takesRuns;
 
     /** What a client sends before it stalls. */
     enum Stall {
@@ -79,6 +81,26 @@ class ClientMemoryTest {
         clients.forEach(client -> client.channel.finishAndReleaseAll());
         run();
         assertEquals(0, memory.bytes());
+    }
+
+    @Test
+    void runsOfStalledClientsStayWithinTheBudget() {
+        takesRuns = true;
+        stalledClientsStayWithinTheBudgetAndOthersAreServed(Stall.UNREAD_READS);
+    }
+
+    @Test
+    void runsThatExceedTheBudgetAreAnsweredInParts() {
+        takesRuns = true;
+        for (int i = 0; i < CLIENTS; i++) {
+            new Client().send("GET large\r\nGET absent\r\n".repeat(3));
+        }
+        String expected = (VALUE_REPLY + "$-1\r\n").repeat(3);
+
+        checkUntil(() -> clients.stream().allMatch(client -> client.received().equals(expected)));
+
+        assertTrue(peakBytes > LIMIT && peakBytes <= PEAK_BYTES_MAX, "peak: " + peakBytes);
+        assertEquals(0, memory.closedClients());
     }
 
     @ParameterizedTest
@@ -270,7 +292,15 @@ class ClientMemoryTest {
         }
 
         @Override
+        public boolean takesRuns() {
+            return takesRuns;
+        }
+
+        @Override
         public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
+            if (gate instanceof ReadRun run) {
+                return enqueue(() -> run.readAll(get -> store.keyspace().get(get.argument(0))));
+            }
             return enqueue(() -> gate.read(() -> store.execute(command)));
         }
     }

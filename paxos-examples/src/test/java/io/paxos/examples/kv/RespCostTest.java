@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Limits what the server allocates for a SET of 256 bytes in a pipeline of 16, without the log. The limits are about
- * 1.3 times the values measured on JDK 17.
+ * Limits what the server allocates for a SET or GET of 256 bytes in a pipeline of 16, without the log. The limits are
+ * about 1.3 times the values measured on JDK 17.
  */
 class RespCostTest {
 
@@ -32,6 +32,8 @@ class RespCostTest {
             ALLOCATED,
             2_520,
             "RespDecoder, CommandTable, KvConnection, KvCommand, KvStore");
+    private static final Bound READ = new Bound(
+            "GET parsed, read and answered", ALLOCATED, 375, "RespDecoder, CommandTable, KvConnection, ReadRun");
 
     private static ResourceLeakDetector.Level level;
 
@@ -73,15 +75,27 @@ class RespCostTest {
     @Test
     void aSetIsAnswered() {
         EmbeddedChannel channel = SetBurst.server();
-        hold(ANSWERED, () -> {
-            channel.writeInbound(Unpooled.wrappedBuffer(requests));
-            int replies = 0;
-            for (ByteBuf out = channel.readOutbound(); out != null; out = channel.readOutbound()) {
-                replies += out.readableBytes();
-                out.release();
-            }
-            assertEquals(SetBurst.COMMANDS * "+OK\r\n".length(), replies);
-        });
+        hold(ANSWERED, () -> assertEquals(SetBurst.COMMANDS * "+OK\r\n".length(), exchange(channel, requests)));
         var unused = channel.close();
+    }
+
+    @Test
+    void aGetIsAnswered() {
+        EmbeddedChannel channel = SetBurst.server();
+        exchange(channel, requests);
+        byte[] reads = SetBurst.reads();
+        hold(READ, () -> assertEquals(SetBurst.COMMANDS * ("$256\r\n\r\n".length() + 256), exchange(channel, reads)));
+        var unused = channel.close();
+    }
+
+    /** Returns the size of the replies. */
+    private static int exchange(EmbeddedChannel channel, byte[] burst) {
+        channel.writeInbound(Unpooled.wrappedBuffer(burst));
+        int replyBytes = 0;
+        for (ByteBuf out = channel.readOutbound(); out != null; out = channel.readOutbound()) {
+            replyBytes += out.readableBytes();
+            out.release();
+        }
+        return replyBytes;
     }
 }

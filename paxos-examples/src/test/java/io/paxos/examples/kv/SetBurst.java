@@ -2,7 +2,9 @@
 package io.paxos.examples.kv;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.paxos.ReadLevel;
 import io.paxos.examples.kv.redis.EmbeddedKv;
+import io.paxos.examples.kv.redis.ReadRun;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.model.Entry;
@@ -31,6 +33,15 @@ final class SetBurst {
         return text.toString().getBytes(StandardCharsets.US_ASCII);
     }
 
+    /** Returns a GET for each key of the burst. */
+    static byte[] reads() {
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; i < COMMANDS; i++) {
+            text.append("*2\r\n$3\r\nGET\r\n$16\r\nkey:0000000000" + (10 + i) + "\r\n");
+        }
+        return text.toString().getBytes(StandardCharsets.US_ASCII);
+    }
+
     static EmbeddedChannel server() {
         return EmbeddedKv.connect(new NoLog());
     }
@@ -39,6 +50,17 @@ final class SetBurst {
     private static final class NoLog extends StubKvLog {
 
         private final KvStateMachine machine = new KvStateMachine();
+
+        @Override
+        public boolean takesRuns() {
+            return true;
+        }
+
+        @Override
+        public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {
+            return CompletableFuture.completedFuture(
+                    ((ReadRun) gate).readAll(each -> machine.readWithoutCopy(each, 0)));
+        }
 
         @Override
         public CompletableFuture<byte[]> submit(KvCommand command) {

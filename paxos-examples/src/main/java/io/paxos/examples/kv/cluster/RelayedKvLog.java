@@ -3,19 +3,16 @@ package io.paxos.examples.kv.cluster;
 
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.node.LogErrors;
-import io.paxos.examples.kv.node.OnceCommand;
 import io.paxos.examples.kv.redis.InvalidArgumentException;
 import io.paxos.examples.kv.redis.KvLog;
 import io.paxos.examples.kv.store.KeySlots;
 import io.paxos.examples.kv.store.KvCommand;
-import io.paxos.model.NodeId;
 import io.paxos.transaction.Transaction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Executes commands with any keys for {@code --cross-slot}, wherever their groups run. A write of several hash slots
@@ -89,15 +86,5 @@ sealed class RelayedKvLog implements KvLog permits RelayedListings {
     @Override
     public Optional<Instant> timeOfDay() {
         return routes.replicas().host.placementNode().timeOfDay();
-    }
-
-    @Override
-    public CompletableFuture<byte[]> submitOnce(OnceCommand command) {
-        throw new IllegalStateException("ONCE needs a replica on this host");
-    }
-
-    @Override
-    public CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target) {
-        throw new IllegalStateException("a request without keys cannot be relayed");
     }
 }

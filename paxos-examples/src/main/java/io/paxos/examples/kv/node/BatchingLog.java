@@ -5,7 +5,6 @@ import io.paxos.ReadLevel;
 import io.paxos.examples.kv.redis.KvLog;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
-import io.paxos.model.NodeId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +35,7 @@ final class BatchingLog implements KvLog {
     /** Maximum number of reads or writes in a batch. It bounds how long the first one waits for the others. */
     static final int REQUESTS_MAX = 512;
 
-    /** The arguments of one read. */
+    /** The arguments of one read, or of a run of reads. */
     record Read(KvCommand command, ReadGate gate) {}
 
     /** A log that takes batches. The results have the order of the requests. */
@@ -47,14 +45,10 @@ final class BatchingLog implements KvLog {
         List<CompletableFuture<byte[]>> submitAll(List<KvCommand> commands);
 
         /** Returns whether a transaction has locked keys of this log. */
-        default boolean hasLocks() {
-            return false;
-        }
+        boolean hasLocks();
 
         /** Returns whether linearizable reads use leases, and may therefore run out of order. */
-        default boolean hasLocalReads() {
-            return false;
-        }
+        boolean hasLocalReads();
     }
 
     /** The number of the batch with a client's unanswered reads, and the actions that add its later reads. */
@@ -81,6 +75,7 @@ final class BatchingLog implements KvLog {
     private final Executor eventLoop;
     private final Map<Object, Pipeline> pipelines = new HashMap<>();
     private Batch<Read> reads = new Batch<>();
+    private int readCount;
     private long readBatchNumber;
     private Batch<KvCommand> writes = new Batch<>();
     private ReadLevel readLevel = ReadLevel.LINEARIZABLE;
@@ -100,7 +95,7 @@ final class BatchingLog implements KvLog {
         scheduleSend();
         Object client = target.hasLocalReads() ? read.gate.client() : null;
         Pipeline earlier = client == null ? null : pipelines.get(client);
-        if (reads.requests.size() == REQUESTS_MAX
+        if (readCount + read.gate.count() > REQUESTS_MAX
                 || !level.equals(readLevel)
                 || (earlier == null && target.hasLocks())) {
             sendReads();
@@ -122,6 +117,7 @@ final class BatchingLog implements KvLog {
                     eventLoop);
         }
         readLevel = level;
+        readCount += read.gate.count();
         return reads.add(read, reply);
     }
 
@@ -151,6 +147,7 @@ final class BatchingLog implements KvLog {
             return;
         }
         reads = new Batch<>();
+        readCount = 0;
         readBatchNumber++;
         try {
             var unused = target.readAll(batch.requests, readLevel)
@@ -202,15 +199,5 @@ final class BatchingLog implements KvLog {
     @Override
     public CompletableFuture<byte[]> submitOnce(OnceCommand command) {
         return target.submitOnce(command);
-    }
-
-    @Override
-    public CompletableFuture<byte[]> transferLeadership(@Nullable NodeId successor) {
-        return target.transferLeadership(successor);
-    }
-
-    @Override
-    public CompletableFuture<byte[]> withMembers(Function<RedisMembers, CompletableFuture<byte[]>> command) {
-        return target.withMembers(command);
     }
 }

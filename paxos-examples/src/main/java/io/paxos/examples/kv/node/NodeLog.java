@@ -12,6 +12,7 @@ import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.node.BatchingLog.Read;
 import io.paxos.examples.kv.redis.ErrorCode;
 import io.paxos.examples.kv.redis.KvLog;
+import io.paxos.examples.kv.redis.ReadRun;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.kv.store.KeySlots;
 import io.paxos.examples.kv.store.KvCommand;
@@ -293,6 +294,11 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     }
 
     @Override
+    public boolean takesRuns() {
+        return group == null;
+    }
+
+    @Override
     public KvLog viewFor(Executor eventLoop) {
         return views.computeIfAbsent(eventLoop, loop -> new BatchingLog(this, loop));
     }
@@ -334,8 +340,9 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
                         : current.node.read(linearizable && hasLocalReads() ? ReadLevel.LEASED : level, reader);
         return result.handle((read, failure) -> {
             if (failure != null) {
-                counter.add(reads.size());
-                readCounts.failed.add(reads.size());
+                int count = reads.stream().mapToInt(each -> each.gate().count()).sum();
+                counter.add(count);
+                readCounts.failed.add(count);
                 byte[] error = awaitsLoad
                         ? LogErrors.replyWhileLoading(failure)
                         : explainLoading(LogErrors.replyToRead(failure));
@@ -344,7 +351,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
             if (linearizable && !replayed) {
                 replayed = true; // this read proves that the log is applied, even if the status lags
             }
-            counter.add(countAnswered(read.value()));
+            counter.add(countAnswered(reads, read.value()));
             return read.value();
         });
     }
@@ -353,12 +360,19 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private List<byte[]> readStore(List<Read> reads, Running current) {
         long estimatedMillis = current.expiry.estimateMillis(System.nanoTime());
         List<byte[]> replies = new ArrayList<>(reads.size());
+        Function<KvCommand, byte @Nullable []> store = command -> {
+            current.node.dependOnlyOn(() -> stateMachine.keysThatDecide(command));
+            return stateMachine.readWithoutCopy(command, estimatedMillis);
+        };
         for (Read read : reads) {
-            current.node.dependOnlyOn(() -> stateMachine.keysThatDecide(read.command()));
-            replies.add(
-                    serves(read.command())
-                            ? read.gate().read(() -> stateMachine.read(read.command(), estimatedMillis))
-                            : LogErrors.KEY_MOVED);
+            KvCommand command = read.command();
+            if (read.gate() instanceof ReadRun run) {
+                replies.add(run.readAll(store));
+            } else {
+                current.node.dependOnlyOn(() -> stateMachine.keysThatDecide(command));
+                Supplier<byte[]> storeRead = () -> stateMachine.read(command, estimatedMillis);
+                replies.add(serves(command) ? read.gate().read(storeRead) : LogErrors.KEY_MOVED);
+            }
         }
         return replies;
     }
@@ -376,10 +390,11 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     }
 
     /** A deferred read has an empty reply. It is counted when it is repeated, like one that a split has refused. */
-    private static int countAnswered(List<byte[]> replies) {
+    private static int countAnswered(List<Read> reads, List<byte[]> replies) {
         int answered = 0;
-        for (byte[] reply : replies) {
-            answered += reply.length > 0 && reply != LogErrors.KEY_MOVED ? 1 : 0;
+        for (int i = 0; i < replies.size(); i++) {
+            boolean isAnswered = replies.get(i).length > 0 && replies.get(i) != LogErrors.KEY_MOVED;
+            answered += reads.get(i).gate() instanceof ReadRun run ? run.executed() : isAnswered ? 1 : 0;
         }
         return answered;
     }

@@ -10,41 +10,21 @@ public final class ClientOptions {
 
     private static final AtomicLong LAST_ID = new AtomicLong();
 
-    private final long id = LAST_ID.incrementAndGet();
-    private final RedisLogin login;
-    private String name = "";
-    private boolean resp3;
+    /** No other connection of this process has this number. */
+    final long id = LAST_ID.incrementAndGet();
+
+    final RedisLogin login;
+
+    /** Empty if the client set none. */
+    String name = "";
+
+    boolean resp3;
+
     private boolean repliesOff;
     private int repliesToSkip;
 
-    /** Returns a number that no other connection of this process has. */
     ClientOptions(RedisLogin login) {
         this.login = login;
-    }
-
-    RedisLogin login() {
-        return login;
-    }
-
-    long id() {
-        return id;
-    }
-
-    /** Returns the name, which is empty if the client set none. */
-    String name() {
-        return name;
-    }
-
-    void setName(String name) {
-        this.name = name;
-    }
-
-    boolean isResp3() {
-        return resp3;
-    }
-
-    void setResp3(boolean resp3) {
-        this.resp3 = resp3;
     }
 
     void setRepliesOff(boolean off) {
@@ -57,13 +37,13 @@ public final class ClientOptions {
         repliesToSkip = 2;
     }
 
-    /** Ends the current request. Returns whether the client wants its reply. */
-    boolean endRequest() {
-        if (repliesToSkip > 0) {
-            repliesToSkip--;
-            return false;
-        }
-        return !repliesOff;
+    /** Returns whether the client wants the reply to the current request. */
+    boolean wantsReply() {
+        return repliesToSkip == 0 && !repliesOff;
+    }
+
+    void endRequest() {
+        repliesToSkip = Math.max(0, repliesToSkip - 1);
     }
 
     /** Encodes a text of several lines in the client's protocol. */

@@ -19,7 +19,6 @@ import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.internal.operator.MemberRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -160,7 +159,8 @@ public final class CommandTable {
     /** Translates a request: a command name and its arguments. */
     public Action interpret(List<byte[]> call) {
         String name = keyword(call.get(0));
-        List<byte[]> arguments = call.subList(1, call.size());
+        // A command would have to copy a sublist.
+        List<byte[]> arguments = call.size() == 2 ? List.of(call.get(1)) : call.subList(1, call.size());
         CommandDefinition entry = entries.get(name);
         if (entry == null) {
             return isHttp(name)
@@ -329,8 +329,6 @@ public final class CommandTable {
     }
 
     public static List<String> texts(List<byte[]> arguments) {
-        List<String> texts = new ArrayList<>(arguments.size());
-        arguments.forEach(argument -> texts.add(text(argument)));
-        return texts;
+        return arguments.stream().map(OptionParser::text).toList();
     }
 }

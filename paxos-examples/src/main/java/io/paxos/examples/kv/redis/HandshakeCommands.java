@@ -47,7 +47,7 @@ public record HandshakeCommands(
                     ? RespReply.error("NOPROTO unsupported protocol version")
                     : RespReply.error("ERR Protocol version is not an integer or out of range");
         }
-        String name = client.name();
+        String name = client.name;
         List<String> credentials = List.of();
         int i = 1;
         while (i < arguments.size()) {
@@ -60,7 +60,7 @@ public record HandshakeCommands(
                 i += 2;
             } else {
                 boolean mayBePassword =
-                        (client.login().hasUsers() || !credentials.isEmpty()) && !option.matches("(?i)AUTH|SETNAME");
+                        (client.login.hasUsers() || !credentials.isEmpty()) && !option.matches("(?i)AUTH|SETNAME");
                 String shown = mayBePassword ? "..." : option;
                 return RespReply.error("ERR Syntax error in HELLO option '" + shown + "'");
             }
@@ -68,19 +68,19 @@ public record HandshakeCommands(
         if (!isOneWord(name)) {
             return INVALID_NAME;
         }
-        String error = credentials.isEmpty() ? null : client.login().logIn(credentials.get(0), credentials.get(1));
-        if (error != null || !client.login().isLoggedIn()) {
+        String error = credentials.isEmpty() ? null : client.login.logIn(credentials.get(0), credentials.get(1));
+        if (error != null || !client.login.isLoggedIn()) {
             return RespReply.error(Objects.requireNonNullElse(error, RedisLogin.NOT_LOGGED_IN));
         }
-        client.setName(name);
+        client.name = name;
         if (!arguments.isEmpty()) {
-            client.setResp3(arguments.get(0).equals("3"));
+            client.resp3 = arguments.get(0).equals("3");
         }
         return client.encodeMap(List.of(
                 RespReply.bulk("server"), RespReply.bulk("paxos-kv"),
                 RespReply.bulk("version"), RespReply.bulk(version),
-                RespReply.bulk("proto"), RespReply.integer(client.isResp3() ? 3 : 2),
-                RespReply.bulk("id"), RespReply.integer(client.id()),
+                RespReply.bulk("proto"), RespReply.integer(client.resp3 ? 3 : 2),
+                RespReply.bulk("id"), RespReply.integer(client.id),
                 RespReply.bulk("mode"), RespReply.bulk(cluster == null ? "standalone" : "cluster"),
                 RespReply.bulk("role"), RespReply.bulk("master"),
                 RespReply.bulk("modules"), RespReply.array(List.of())));
@@ -92,7 +92,7 @@ public record HandshakeCommands(
             return unknownSubcommand("ACL", arguments);
         }
         return arguments.size() == 1
-                ? new Action.Describe(client -> RespReply.bulk(client.login().user()))
+                ? new Action.Describe(client -> RespReply.bulk(client.login.user()))
                 : wrongArity("ACL", arguments);
     }
 
@@ -105,9 +105,9 @@ public record HandshakeCommands(
         return switch (subcommand) {
             case "SETNAME" -> new Action.Local(client -> setName(arguments.get(1), client));
             case "GETNAME" ->
-                new Action.Local(client -> RespReply.bulk(client.name().isEmpty() ? null : bytesOf(client.name())));
+                new Action.Local(client -> RespReply.bulk(client.name.isEmpty() ? null : bytesOf(client.name)));
             case "SETINFO" -> new Action.Local(client -> checkLibraryInfo(arguments.get(1), arguments.get(2)));
-            case "ID" -> new Action.Local(client -> RespReply.integer(client.id()));
+            case "ID" -> new Action.Local(client -> RespReply.integer(client.id));
             case "REPLY" -> new Action.Local(client -> setReplyMode(arguments.get(1), client));
             default -> unknownSubcommand("CLIENT", arguments);
         };
@@ -117,7 +117,7 @@ public record HandshakeCommands(
         if (!isOneWord(name)) {
             return INVALID_NAME;
         }
-        client.setName(name);
+        client.name = name;
         return OK;
     }
 
@@ -166,7 +166,7 @@ public record HandshakeCommands(
     }
 
     byte[] answerInfo(ClientOptions client) {
-        RedisLogin login = client.login();
+        RedisLogin login = client.login;
         return client.encodeText(login.isLimited() ? InfoPage.limit(info.get(), login.right()) : info.get());
     }
 

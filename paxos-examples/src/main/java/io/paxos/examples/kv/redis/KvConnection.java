@@ -45,6 +45,8 @@ import org.slf4j.LoggerFactory;
  * budget}, later reads are deferred. If all clients together hold too much, the {@link MemoryAccount} pauses the
  * connection and defers requests too.
  *
+ * <p>If the log has all keys, consecutive reads form a {@link ReadRun}. It waits at most until the burst ends.
+ *
  * <p>All code runs on the connection's event loop, except {@link #onEnded}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
@@ -71,10 +73,9 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
     private static final int GRANT_BYTES = 1 << 20;
 
     private final Channel channel;
-    private final CommandTable table;
+    private final Port port;
     private final NodeRequests node;
     private final @Nullable ClusterRequests cluster;
-    private final Refusals refusals;
     private final RespDecoder decoder;
     private final MemoryAccount memory;
     private final BlockedClientWarning blocked;
@@ -86,6 +87,14 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
 
     private final ArrayDeque<PendingReply> replyQueue = new ArrayDeque<>();
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
+
+    /** The last entry of the reply queue, if that is a run that has not started. */
+    private @Nullable ReadRun openRun;
+
+    /** The initial size of the next write buffer. Consecutive bursts are usually alike. */
+    private int lastWriteBytes;
+
+    private int waitingCount;
     private long requestBytes;
     private long requestMemoryBytes;
     private boolean readingPaused;
@@ -112,13 +121,12 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
         this.channel = channel;
         this.client = new ClientOptions(port.gate().admit(channel));
         this.transaction = new MultiBlock(client);
-        this.table = port.table();
+        this.port = port;
         this.node = new NodeRequests(port.log(), channel);
         this.cluster =
-                port.routes == null ? null : new ClusterRequests(port.routes, channel, transaction, client.login());
-        this.refusals = port.refusals();
+                port.routes == null ? null : new ClusterRequests(port.routes, channel, transaction, client.login);
         this.memory = port.memory().open(channel, new MemoryUse(), GRANT_BYTES);
-        this.decoder = new RespDecoder(() -> client.login().restrict(port.limits()), this::mayDecode);
+        this.decoder = new RespDecoder(() -> client.login.restrict(port.limits()), this::mayDecode);
         this.blocked =
                 new BlockedClientWarning(channel, line -> WARNINGS.warn(RateLimitedLog.Kind.MISBEHAVING_PEER, line));
     }
@@ -134,30 +142,24 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
         if (closing) {
             return; // requests after QUIT get no reply
         }
-        PendingReply reply = new PendingReply(replyBudget, memory);
-        replyQueue.add(reply);
         int transactionBytes = transaction.heldBytes();
-        if (request instanceof RespRequest.Call call) {
-            List<byte[]> words = call.arguments();
-            Action requested = client.login().interpret(words, table);
-            Action action = transaction.intercept(words.get(0), cluster == null ? requested : cluster.check(requested));
-            // EXEC moves the queued commands to its request.
-            execute(action, reply, call.bytes() + Math.max(0, transactionBytes - transaction.heldBytes()));
-        } else if (request instanceof RespRequest.Refused refused) {
-            byte[] name = refused.command().getBytes(StandardCharsets.ISO_8859_1);
-            String error = client.login().isLoggedIn() ? refused.error() : RedisLogin.NOT_LOGGED_IN;
-            execute(transaction.intercept(name, new Action.Reject(error)), reply, 0);
-        } else if (request instanceof RespRequest.Broken broken) {
-            reply.answer(RespReply.error(broken.error()));
-            closing = true;
-        }
-        if (!client.login().endRequest()) {
+        Action action = interpret(request);
+        // EXEC moves the queued commands to its request.
+        int movedBytes = Math.max(0, transactionBytes - transaction.heldBytes());
+        int argumentBytes = request instanceof RespRequest.Call call ? call.bytes() + movedBytes : 0;
+        PendingReply reply = entryFor(action);
+        reply.unwritten++;
+        waitingCount++;
+        int memoryBytes = MemoryAccount.REQUEST_BYTES + (execute(action, reply) ? argumentBytes : 0);
+        reply.memoryBytes += memoryBytes;
+        requestMemoryBytes += memoryBytes;
+        if (!client.login.endRequest()) {
             RedisGate.warn(channel, "no login in " + RedisLogin.EARLY_REQUESTS_MAX + " requests");
             closing = true;
         }
-        reply.resp3 = client.isResp3();
-        reply.wanted = client.endRequest();
-        requestMemoryBytes += reply.memoryBytes;
+        reply.resp3 = client.resp3;
+        reply.wanted = client.wantsReply();
+        client.endRequest();
         if (!hasLargeSession()) {
             memory.onRequestComplete();
         }
@@ -168,9 +170,32 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
         }
     }
 
+    private Action interpret(RespRequest request) {
+        if (request instanceof RespRequest.Call call) {
+            Action requested = client.login.interpret(call.arguments(), port.table);
+            return transaction.intercept(
+                    call.arguments().get(0), cluster == null ? requested : cluster.check(requested));
+        } else if (request instanceof RespRequest.Refused refused) {
+            String error = client.login.isLoggedIn() ? refused.error() : RedisLogin.NOT_LOGGED_IN;
+            return transaction.intercept(
+                    refused.command().getBytes(StandardCharsets.ISO_8859_1), new Action.Reject(error));
+        }
+        return new Action.Answer(RespReply.error(((RespRequest.Broken) request).error()), true);
+    }
+
+    /** Returns the open run if the action can join it. Otherwise appends an entry to the reply queue. */
+    private PendingReply entryFor(Action action) {
+        boolean fitsRun = action instanceof Action.Read && port.log.takesRuns() && client.wantsReply();
+        if (!fitsRun || openRun == null || openRun.unwritten == ReadRun.READS_MAX) {
+            openRun = fitsRun ? new ReadRun(replyBudget, memory) : null;
+            replyQueue.add(openRun == null ? new PendingReply(replyBudget, memory) : openRun);
+        }
+        return replyQueue.getLast();
+    }
+
     /** Estimates the memory that the client keeps between its requests. */
     private int sessionBytes() {
-        return transaction.heldBytes() + Character.BYTES * client.name().length();
+        return transaction.heldBytes() + Character.BYTES * client.name.length();
     }
 
     /** A large transaction counts as one request. Otherwise many clients could each keep a growing transaction. */
@@ -178,8 +203,8 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
         return sessionBytes() > MemoryAccount.SMALL_BYTES / 2;
     }
 
-    /** @param argumentBytes the memory that the action keeps if it has to wait for the node */
-    private void execute(Action action, PendingReply reply, int argumentBytes) {
+    /** Returns whether the action waits for the node, and so keeps its arguments. */
+    private boolean execute(Action action, PendingReply reply) {
         if (action instanceof Action.Answer answer) {
             reply.answer(answer.reply());
             closing = answer.close();
@@ -193,24 +218,37 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
             reply.answer(describe.reply().apply(client));
         } else if (action instanceof Action.Merged merged) {
             reply.merge = merged.merge();
-            execute(merged.action(), reply, argumentBytes);
+            return execute(merged.action(), reply);
         } else if (action instanceof Action.SetReadLevel setLevel) {
             readLevel = setLevel.level();
             reply.answer(OK);
         } else {
-            reply.requestBytes = NodeRequests.bytesOf(action);
-            reply.memoryBytes += argumentBytes;
-            requestBytes += reply.requestBytes;
+            enqueue(action, reply);
+            return true;
+        }
+        return false;
+    }
+
+    private void enqueue(Action action, PendingReply reply) {
+        int bytes = NodeRequests.bytesOf(action);
+        reply.requestBytes += bytes;
+        requestBytes += bytes;
+        if (reply.unwritten == 1) { // the further reads of a run share its request
             ReadLevel level = readLevel;
-            UserRight right = client.login().right(); // a later AUTH must not widen a request that waits
+            UserRight right = client.login.right(); // a later AUTH must not widen a request that waits
             reply.request = () -> startRequest(action, level, right, reply);
             Object lane = node.laneOf(action);
             lanes.add(cluster == null ? lane : cluster.laneOf(action, lane), reply.request);
+        }
+        if (reply instanceof ReadRun run) {
+            run.commands.add(((Action.Read) action).command());
+        } else {
             startReady();
         }
     }
 
     private void startRequest(Action action, ReadLevel level, UserRight right, PendingReply reply) {
+        openRun = reply == openRun ? null : openRun;
         // Twice the reservation is a quarter of the largest reply. Such replies then fit into a quarter of the heap.
         int reservedBytes =
                 2 * (NodeRequests.reservationOf(action) + (cluster == null ? 0 : cluster.reservationOf(action)));
@@ -269,8 +307,8 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
             // As with "printf … | nc", the client has closed its output and still waits for replies.
             closing = true;
             drain();
-        } else if (event == USERS_CHANGED && !client.login().recheck()) {
-            RedisGate.warn(channel, "user '" + client.login().user() + "' has lost a right or its password");
+        } else if (event == USERS_CHANGED && !client.login.recheck()) {
+            RedisGate.warn(channel, "user '" + client.login.user() + "' has lost a right or its password");
             dropRequests();
             ctx.close();
         }
@@ -339,8 +377,7 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
             memory.update();
         } catch (Throwable thrown) {
             // Close the connection: if a reply was lost, the client would match later replies to the wrong requests.
-            replyQueue.clear();
-            lanes.clear();
+            dropRequests();
             channel.close();
             throw thrown;
         }
@@ -365,7 +402,7 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
 
     /** Pauses or resumes reading. The requests that the decoder has held back come first. */
     private void adjustReading() {
-        if (replyQueue.size() <= WAITING_MAX / 2 && waitingBytes() <= WAITING_BYTES_MAX / 2) {
+        if (waitingCount <= WAITING_MAX / 2 && waitingBytes() <= WAITING_BYTES_MAX / 2) {
             readingPaused = false;
         }
         if (decoder.isPaused() && mayDecode()) {
@@ -380,20 +417,19 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
     }
 
     private ByteBuf nextReplies() {
-        ByteBuf out = channel.alloc().buffer();
+        ByteBuf out = channel.alloc().buffer(lastWriteBytes);
         try {
             while (headIsReady() && out.readableBytes() < WRITE_BATCH_BYTES) {
-                PendingReply head = replyQueue.remove();
-                byte[] reply = head.take();
-                if (reply[0] == '-') {
-                    refusals.onError(reply);
+                PendingReply head = replyQueue.element();
+                head.writeNext(out, port.refusals);
+                waitingCount--;
+                if (--head.unwritten == 0) {
+                    replyQueue.remove();
+                    requestBytes -= head.requestBytes;
+                    requestMemoryBytes -= head.memoryBytes;
                 }
-                if (head.wanted) {
-                    out.writeBytes(head.resp3 ? RespReply.toResp3(reply) : reply);
-                }
-                requestBytes -= head.requestBytes;
-                requestMemoryBytes -= head.memoryBytes;
             }
+            lastWriteBytes = Math.min(out.readableBytes(), WRITE_BATCH_BYTES);
             return out;
         } catch (Throwable thrown) {
             out.release();
@@ -412,7 +448,7 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
     }
 
     private boolean isFull() {
-        return replyQueue.size() >= WAITING_MAX || waitingBytes() >= WAITING_BYTES_MAX;
+        return waitingCount >= WAITING_MAX || waitingBytes() >= WAITING_BYTES_MAX;
     }
 
     /** Describes this connection to its {@link MemoryAccount}. */

@@ -6,6 +6,7 @@ import io.paxos.examples.kv.cluster.RedisLayout;
 import io.paxos.examples.kv.node.LogErrors;
 import io.paxos.examples.kv.node.OnceCommand;
 import io.paxos.examples.kv.node.RedisMembers;
+import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.model.NodeId;
@@ -42,12 +43,20 @@ public interface KvLog {
      */
     CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate);
 
+    /**
+     * Returns whether the gate of a {@link #read} may be a {@link ReadRun} that begins with the command. The log then
+     * executes the run. It needs all keys for that.
+     */
+    default boolean takesRuns() {
+        return false;
+    }
+
     /** See {@link io.paxos.PaxosNode#timeOfDay}. */
     default Optional<Instant> timeOfDay() {
         return Optional.empty();
     }
 
-    /** Returns a view that only this event loop may use. It may pass the loop's requests to the node in batches. */
+    /** Returns a view for the reads and writes of one event loop. It may pass them to the node in batches. */
     default KvLog viewFor(Executor eventLoop) {
         return this;
     }
@@ -64,21 +73,31 @@ public interface KvLog {
          */
         byte[] read(Supplier<byte[]> storeRead);
 
+        /** Returns the number of reads that wait at this gate. */
+        default int count() {
+            return 1;
+        }
+
         /** Returns an object that identifies the connection whose reads must run in order, or null. */
         default @Nullable Object client() {
             return null;
         }
     }
 
-    /** Executes a command through the log, or returns the stored reply if it was executed before. */
-    CompletableFuture<byte[]> submitOnce(OnceCommand command);
+    /** Executes a command through a local replica, or returns the stored reply if it was executed before. */
+    default CompletableFuture<byte[]> submitOnce(OnceCommand command) {
+        throw new IllegalStateException("ONCE needs a replica on this host");
+    }
 
     /**
      * Transfers leadership.
      *
      * @param target the successor, or null to let the node choose
      */
-    CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target);
+    default CompletableFuture<byte[]> transferLeadership(@Nullable NodeId target) {
+        return CompletableFuture.completedFuture(
+                RespReply.error("ERR this cluster has groups; choose a leader with 'paxos-kv group move'"));
+    }
 
     /** Runs a {@code MEMBER} command, or replies {@code LOADING} if the node is still starting. */
     default CompletableFuture<byte[]> withMembers(Function<RedisMembers, CompletableFuture<byte[]>> command) {

@@ -20,11 +20,13 @@ public final class NodeRequests {
 
     private record OnceLane(String client) {}
 
+    private final KvLog shared;
     private final KvLog log;
     private final Channel channel;
     private final UnixTimeWrites writes;
 
     public NodeRequests(KvLog shared, Channel channel) {
+        this.shared = shared;
         this.log = shared.viewFor(channel.eventLoop());
         this.channel = channel;
         this.writes = new UnixTimeWrites(log);
@@ -43,11 +45,8 @@ public final class NodeRequests {
 
     /** Returns the size of the request, plus the memory that {@link ReplyReservation} reserves for its reply. */
     static int bytesOf(Action action) {
-        if (action instanceof Action.Commit commit) {
-            return commit.bytes();
-        }
         KvCommand command = commandOf(action);
-        return command == null ? 0 : command.encodedLength() + ReplyReservation.bytesFor(command);
+        return (command == null ? 0 : command.encodedLength()) + reservationOf(action);
     }
 
     /** Returns the memory that {@link ReplyReservation} reserves for the request's reply. */
@@ -101,13 +100,13 @@ public final class NodeRequests {
         } else if (action instanceof Action.Flush) {
             return KeyEraser.erase(List.of(log), false, channel.eventLoop());
         } else if (action instanceof Action.TransferLeadership transfer) {
-            return log.transferLeadership(transfer.target());
+            return shared.transferLeadership(transfer.target());
         } else if (action instanceof Action.UseLayout use) {
-            return log.withLayout(layout -> use.command().apply(layout, channel));
+            return shared.withLayout(layout -> use.command().apply(layout, channel));
         } else if (action instanceof Action.ListMembers) {
-            return log.withMembers(RedisMembers::list);
+            return shared.withMembers(RedisMembers::list);
         } else if (action instanceof Action.ChangeMembers change) {
-            return log.withMembers(members -> members.change(change.request(), channel));
+            return shared.withMembers(members -> members.change(change.request(), channel));
         }
         throw new IllegalStateException("not an action for the node: " + action);
     }

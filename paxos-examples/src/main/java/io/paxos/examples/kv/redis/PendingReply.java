@@ -3,7 +3,9 @@ package io.paxos.examples.kv.redis;
 
 import static io.paxos.internal.base.Checks.checkPresent;
 
+import io.netty.buffer.ByteBuf;
 import io.paxos.examples.kv.node.LogErrors;
+import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.transport.netty.internal.guard.MemoryAccount;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -15,16 +17,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The event loop owns the fields without a modifier. Any thread may call the methods.
  */
-final class PendingReply implements KvLog.ReadGate {
+sealed class PendingReply implements KvLog.ReadGate permits ReadRun {
 
     /** Marks a request that did not run because memory was short. The connection repeats the request later. */
-    private static final byte[] DEFERRED = {};
+    static final byte[] DEFERRED = {};
+
+    /** The number of replies that are not written yet. Only a {@link ReadRun} has several. */
+    int unwritten;
 
     /** The size of the request for the limit of its connection. */
     int requestBytes;
 
     /** The estimated memory of the request and of this entry. */
-    int memoryBytes = MemoryAccount.REQUEST_BYTES;
+    int memoryBytes;
 
     boolean resp3;
 
@@ -36,8 +41,8 @@ final class PendingReply implements KvLog.ReadGate {
     /** See {@link Action.Merged}. */
     UnaryOperator<byte[]> merge = UnaryOperator.identity();
 
-    private final ReplyBudget budget;
-    private final MemoryAccount memory;
+    final ReplyBudget budget;
+    final MemoryAccount memory;
 
     // Guarded by this.
     private boolean ignoresBudget;
@@ -55,10 +60,8 @@ final class PendingReply implements KvLog.ReadGate {
     /** Runs on the apply thread. The node may call it again, or after the read has timed out. */
     @Override
     public byte[] read(Supplier<byte[]> storeRead) {
-        synchronized (this) { // a read that already timed out must not close the budget
-            if (reply != null || !(ignoresBudget || budget.admitOrClose())) {
-                return DEFERRED;
-            }
+        if (!mayRead(true)) {
+            return DEFERRED;
         }
         byte[] result = storeRead.get();
         synchronized (this) {
@@ -70,6 +73,15 @@ final class PendingReply implements KvLog.ReadGate {
         return result;
     }
 
+    /**
+     * Returns whether the budget admits a read. A read that already timed out must not close the budget.
+     *
+     * @param isFirst whether it is the first read of an attempt; only that one may exceed the budget
+     */
+    synchronized boolean mayRead(boolean isFirst) {
+        return reply == null && ((ignoresBudget && isFirst) || budget.admitOrClose());
+    }
+
     @Override
     public Object client() {
         return budget;
@@ -78,8 +90,14 @@ final class PendingReply implements KvLog.ReadGate {
     /** Reserves memory for the reply. If there is none, no later request starts until this one is repeated. */
     synchronized boolean tryReserve(int bytes) {
         memory.release(accountBytes);
-        boolean fits = memory.tryAdd(bytes);
+        boolean fits = tryAdd(bytes);
         accountBytes = fits ? bytes : 0;
+        return fits;
+    }
+
+    /** Like {@link #tryReserve}, but the caller releases the bytes. */
+    boolean tryAdd(int bytes) {
+        boolean fits = memory.tryAdd(bytes);
         if (!fits) {
             budget.close();
         }
@@ -124,11 +142,19 @@ final class PendingReply implements KvLog.ReadGate {
         return reply != null;
     }
 
-    /** Returns the reply for sending, and releases its memory. */
-    synchronized byte[] take() {
-        byte[] bytes = checkPresent(reply, "the reply is not ready");
+    /** Appends the next reply to the output, and releases its memory. */
+    synchronized void writeNext(ByteBuf out, Refusals refusals) {
         charge(0);
-        return merge.apply(bytes);
+        write(merge.apply(checkPresent(reply, "the reply is not ready")), out, refusals);
+    }
+
+    void write(byte[] bytes, ByteBuf out, Refusals refusals) {
+        if (bytes[0] == '-') {
+            refusals.onError(bytes);
+        }
+        if (wanted) {
+            out.writeBytes(resp3 ? RespReply.toResp3(bytes) : bytes);
+        }
     }
 
     private void charge(int bytes) {

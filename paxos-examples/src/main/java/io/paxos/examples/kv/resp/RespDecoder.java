@@ -48,6 +48,8 @@ public final class RespDecoder extends ByteToMessageDecoder {
     /** A number with this many digits cannot overflow. */
     private static final int SHORT_DIGITS_MAX = 9;
 
+    private static final int REUSED_ARGUMENTS_MAX = 16;
+
     private static final byte[] NO_NAME = {};
 
     private final Supplier<RespLimits> limits;
@@ -165,7 +167,6 @@ public final class RespDecoder extends ByteToMessageDecoder {
         requestBytes = 0;
         nameIsNext = true;
         name = NO_NAME;
-        arguments = new ArrayList<>(Math.min(argumentsMissing, 16));
         if (argumentsMissing > limits.get().argumentsMax()) {
             refuse("ERR too many arguments: " + count + ", the limit is "
                     + limits.get().argumentsMax());
@@ -232,7 +233,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
             return true;
         }
         out.add(refusal.isEmpty() ? new RespRequest.Call(arguments) : refusedRequest(refusal, name));
-        arguments = List.of();
+        dropArguments();
         refusal = "";
         state = State.START;
         return true;
@@ -311,8 +312,14 @@ public final class RespDecoder extends ByteToMessageDecoder {
     private void refuse(String reason) {
         if (refusal.isEmpty()) {
             refusal = reason;
-            arguments = new ArrayList<>();
+            dropArguments();
         }
+    }
+
+    /** The next request uses the list again, unless it has grown large. */
+    private void dropArguments() {
+        arguments = arguments.size() > REUSED_ARGUMENTS_MAX ? new ArrayList<>() : arguments;
+        arguments.clear();
     }
 
     private static RespRequest refusedRequest(String error, byte[] command) {
@@ -321,7 +328,7 @@ public final class RespDecoder extends ByteToMessageDecoder {
 
     private boolean failProtocol(List<Object> out, String problem) {
         state = State.BROKEN;
-        arguments = new ArrayList<>();
+        dropArguments();
         out.add(new RespRequest.Broken("ERR Protocol error: " + problem));
         return true;
     }

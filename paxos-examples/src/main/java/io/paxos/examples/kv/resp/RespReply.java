@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.resp;
 
+import io.netty.buffer.ByteBuf;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes replies, in RESP2 unless stated otherwise. The caller owns the returned arrays. */
 public final class RespReply {
 
     private static final int ERROR_CHARACTERS_MAX = 512;
+    private static final int CR_LF = ('\r' << Byte.SIZE) | '\n';
+    private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f]");
     private static final byte[] RESP3_NULL = ascii("_\r\n");
 
     private RespReply() {}
@@ -53,6 +58,19 @@ public final class RespReply {
         reply[reply.length - 2] = '\r';
         reply[reply.length - 1] = '\n';
         return reply;
+    }
+
+    /** Appends a bulk string to the buffer. */
+    public static void writeBulk(byte[] value, ByteBuf out) {
+        writeDigits(value.length, out.writeByte('$'));
+        out.writeShort(CR_LF).writeBytes(value).writeShort(CR_LF);
+    }
+
+    private static void writeDigits(int number, ByteBuf out) {
+        if (number >= 10) {
+            writeDigits(number / 10, out);
+        }
+        out.writeByte('0' + number % 10);
     }
 
     /** Returns a bulk string of the text in UTF-8. */
@@ -167,14 +185,9 @@ public final class RespReply {
         for (byte[] reply : replies) {
             length = Math.addExact(length, reply.length);
         }
-        byte[] array = new byte[length];
-        System.arraycopy(header, 0, array, 0, header.length);
-        int at = header.length;
-        for (byte[] reply : replies) {
-            System.arraycopy(reply, 0, array, at, reply.length);
-            at += reply.length;
-        }
-        return array;
+        ByteBuffer array = ByteBuffer.allocate(length).put(header);
+        replies.forEach(array::put);
+        return array.array();
     }
 
     /**
@@ -182,13 +195,8 @@ public final class RespReply {
      * early, and the client would read the remainder as the next reply.
      */
     private static byte[] line(char type, String text) {
-        StringBuilder line = new StringBuilder(text.length() + 3).append(type);
-        int end = Math.min(text.length(), ERROR_CHARACTERS_MAX);
-        for (int i = 0; i < end; i++) {
-            char c = text.charAt(i);
-            line.append(c < ' ' ? ' ' : c);
-        }
-        return line.append("\r\n").toString().getBytes(StandardCharsets.UTF_8);
+        String shortened = text.substring(0, Math.min(text.length(), ERROR_CHARACTERS_MAX));
+        return (type + CONTROL.matcher(shortened).replaceAll(" ") + "\r\n").getBytes(StandardCharsets.UTF_8);
     }
 
     private static byte[] ascii(String text) {

@@ -82,6 +82,11 @@ public final class DiskKvStateMachine extends KvStateMachine implements KeyedDis
     }
 
     @Override
+    public synchronized byte @Nullable [] readWithoutCopy(KvCommand command, long estimatedMillis) {
+        return super.readWithoutCopy(command, estimatedMillis);
+    }
+
+    @Override
     public synchronized List<byte[]> keysThatDecide(KvCommand read) {
         return super.keysThatDecide(read);
     }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of the store. It decodes a command, executes it and returns the reply in RESP2. A malformed command
@@ -135,6 +136,13 @@ public sealed class KvStateMachine implements KeyedStateMachine, TransactionalSt
             throw new IllegalArgumentException("command: " + command.operation() + " is not a read");
         }
         return store.read(command, Math.max(estimatedMillis, keyspace.nowMillis()));
+    }
+
+    /** Like {@link #read}, but a {@code GET} returns the value or null. The caller must not change the value. */
+    public byte @Nullable [] readWithoutCopy(KvCommand command, long estimatedMillis) {
+        return command.operation() == Operation.GET
+                ? keyspace.get(command.argument(0))
+                : read(command, estimatedMillis);
     }
 
     /** Like {@link #read}, for a {@code SCAN} whose cursors cover several groups. */

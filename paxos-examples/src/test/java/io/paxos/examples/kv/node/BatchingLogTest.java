@@ -210,6 +210,27 @@ class BatchingLogTest {
     }
 
     @Test
+    void eachReadOfARunCountsForItsBatch() {
+        KvLog.ReadGate halfABatch = new KvLog.ReadGate() {
+            @Override
+            public byte[] read(Supplier<byte[]> storeRead) {
+                return storeRead.get();
+            }
+
+            @Override
+            public int count() {
+                return BatchingLog.REQUESTS_MAX / 2;
+            }
+        };
+        for (int i = 0; i < 4; i++) {
+            var unused = log.read(KvCommand.of(Operation.GET, new byte[] {'r'}), ReadLevel.LOCAL, halfABatch);
+        }
+        runLoop();
+
+        assertEquals(List.of("local rr", "local rr"), target.batches);
+    }
+
+    @Test
     void anErrorFailsEveryRequestOfItsBatch() {
         target.fails = true;
         var futures = List.of(write('a'), write('b'), read('c', ReadLevel.LOCAL), read('d', ReadLevel.LOCAL));

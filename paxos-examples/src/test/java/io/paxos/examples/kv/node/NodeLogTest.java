@@ -91,6 +91,28 @@ class NodeLogTest {
         assertTrue(slots <= 2L * rounds, slots + " slots");
     }
 
+    /** The large replies exceed the connection's budget, so a part of the run is repeated. */
+    @Test
+    void eachReadOfARunIsCountedOnce() throws IOException {
+        InProcessKvNode single = InProcessKvNode.single(home);
+        nodes.add(single);
+        String value = "v".repeat(60_000);
+        assertEquals("+OK", single.ask("SET k " + value));
+
+        String replies = single.ask(Collections.nCopies(200, "GET k").toArray(String[]::new));
+
+        assertEquals(String.join(" | ", Collections.nCopies(200, "$60000 V")), replies.replace(value, "V"));
+        assertEquals(200, single.log.readCounts().linearizable.sum());
+    }
+
+    @Test
+    void eachReadOfAFailedRunIsCounted() throws IOException {
+        InProcessKvNode alone = start(1, Duration.ofMillis(50));
+
+        assertTrue(alone.ask("GET a", "GET b", "TTL c").matches("(-TRYAGAIN [^|]*\\| ){2}-TRYAGAIN [^|]*"));
+        assertEquals(3, alone.log.readCounts().failed.sum());
+    }
+
     private static long appliedSlot(InProcessKvNode member) {
         return member.node.read(ReadLevel.LINEARIZABLE, () -> "").join().slot();
     }

@@ -112,7 +112,7 @@ class CommandTableTest {
     void helloDescribesTheServer() {
         for (String hello : List.of("HELLO", "HELLO 2", "HELLO 2 SETNAME me")) {
             assertEquals(
-                    "*14 $6 server $8 paxos-kv $7 version $5 1.2.3 $5 proto :2 $2 id :" + client.id()
+                    "*14 $6 server $8 paxos-kv $7 version $5 1.2.3 $5 proto :2 $2 id :" + client.id
                             + " $4 mode $10 standalone" + " $4 role $6 master $7 modules *0",
                     answer(hello).strip());
         }
