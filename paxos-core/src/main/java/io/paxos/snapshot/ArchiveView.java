@@ -3,15 +3,17 @@ package io.paxos.snapshot;
 
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.StorageFile;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the files of a directory as the bytes of a {@link StoreArchive}, without packing them. The files must not
- * change. Thread-safe, and keeps no file open.
+ * change. Thread-safe. Only a {@link Cursor} keeps a file open.
  */
 final class ArchiveView {
 
@@ -67,40 +69,64 @@ final class ArchiveView {
     /** Passes the archive's first bytes to the sink. */
     void copyTo(Sink sink, long length) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, length));
-        for (long position = 0; position < length; position += buffer.limit()) {
-            read(buffer.clear().limit((int) Math.min(buffer.capacity(), length - position)), position);
-            sink.accept(buffer.array(), buffer.arrayOffset(), buffer.limit());
+        try (Cursor cursor = newCursor()) {
+            for (long position = 0; position < length; position += buffer.limit()) {
+                cursor.read(buffer.clear().limit((int) Math.min(buffer.capacity(), length - position)), position);
+                sink.accept(buffer.array(), buffer.arrayOffset(), buffer.limit());
+            }
         }
     }
 
-    /** Fills the buffer. The archive must have enough bytes after the position. */
-    void read(ByteBuffer target, long position) throws IOException {
-        long at = position;
-        while (target.hasRemaining()) {
-            int found = Arrays.binarySearch(offsets, at);
-            int index = found >= 0 ? found : -found - 2;
-            int start = target.position();
-            readEntry(entries.get(index), target, at - offsets[index]);
-            at += target.position() - start;
-        }
+    Cursor newCursor() {
+        return new Cursor();
     }
 
-    /** Reads at least one byte of the entry's header or content. */
-    private void readEntry(ArchiveEntry entry, ByteBuffer target, long offset) throws IOException {
-        byte[] header = entry.header();
-        if (offset < header.length) {
-            target.put(header, (int) offset, (int) Math.min(target.remaining(), header.length - offset));
-            return;
+    /** Reads the archive, and keeps the last file open for the next read. Not thread-safe. */
+    final class Cursor implements Closeable {
+        private @Nullable StorageFile file;
+        private String openPath = "";
+
+        /** Fills the buffer. The archive must have enough bytes after the position. */
+        void read(ByteBuffer target, long position) throws IOException {
+            long at = position;
+            while (target.hasRemaining()) {
+                int found = Arrays.binarySearch(offsets, at);
+                int index = found >= 0 ? found : -found - 2;
+                int start = target.position();
+                readEntry(entries.get(index), target, at - offsets[index]);
+                at += target.position() - start;
+            }
         }
-        long position = offset - header.length;
-        ByteBuffer part =
-                target.slice(target.position(), (int) Math.min(target.remaining(), entry.length() - position));
-        String path = directory + "/" + entry.name();
-        try (StorageFile file = tree.open(path)) {
+
+        /** Reads at least one byte of the entry's header or content. */
+        private void readEntry(ArchiveEntry entry, ByteBuffer target, long offset) throws IOException {
+            byte[] header = entry.header();
+            if (offset < header.length) {
+                target.put(header, (int) offset, (int) Math.min(target.remaining(), header.length - offset));
+                return;
+            }
+            long position = offset - header.length;
+            ByteBuffer part =
+                    target.slice(target.position(), (int) Math.min(target.remaining(), entry.length() - position));
+            String path = directory + "/" + entry.name();
+            if (file == null || !path.equals(openPath)) {
+                close();
+                file = tree.open(path);
+                openPath = path;
+            }
             if (file.read(part, position) <= 0) {
                 throw new IOException(tree.describe(path) + " has shrunk while it was copied");
             }
+            target.position(target.position() + part.position());
         }
-        target.position(target.position() + part.position());
+
+        @Override
+        public void close() throws IOException {
+            StorageFile open = file;
+            file = null;
+            if (open != null) {
+                open.close();
+            }
+        }
     }
 }

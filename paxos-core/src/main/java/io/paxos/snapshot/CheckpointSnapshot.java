@@ -75,21 +75,23 @@ final class CheckpointSnapshot {
         byte[] bytes = new byte[(int) Math.min(length, id.bytes() - offset)];
         ByteBuffer target = ByteBuffer.wrap(bytes);
         long endOffset = id.bytes() - SnapshotLayout.END_CHUNK_BYTES;
-        while (target.hasRemaining()) {
-            long position = offset + target.position();
-            if (position < SnapshotLayout.HEADER_BYTES) {
-                copy(SnapshotHeader.encode(meta), position, target);
-            } else if (position >= endOffset) {
-                copy(endChunk, position - endOffset, target);
-            } else {
-                readChunk(indexOf(position), (position - SnapshotLayout.HEADER_BYTES) % CHUNK_BYTES, target);
+        try (ArchiveView.Cursor files = archive.newCursor()) {
+            while (target.hasRemaining()) {
+                long position = offset + target.position();
+                if (position < SnapshotLayout.HEADER_BYTES) {
+                    copy(SnapshotHeader.encode(meta), position, target);
+                } else if (position >= endOffset) {
+                    copy(endChunk, position - endOffset, target);
+                } else {
+                    readChunk(files, indexOf(position), (position - SnapshotLayout.HEADER_BYTES) % CHUNK_BYTES, target);
+                }
             }
         }
         return bytes;
     }
 
     /** Reads from the head, the payload or the checksum of a state chunk, whichever contains the offset. */
-    private void readChunk(int index, long offset, ByteBuffer target) throws IOException {
+    private void readChunk(ArchiveView.Cursor files, int index, long offset, ByteBuffer target) throws IOException {
         long payloadStart = (long) index * SnapshotLayout.PAYLOAD_BYTES_MAX;
         int payloadBytes = (int) Math.min(SnapshotLayout.PAYLOAD_BYTES_MAX, archive.bytes() - payloadStart);
         long inPayload = offset - SnapshotLayout.CHUNK_HEAD_BYTES;
@@ -98,7 +100,7 @@ final class CheckpointSnapshot {
             copy(head.putInt(SnapshotLayout.KIND_STATE << 24).putInt(payloadBytes), offset, target);
         } else if (inPayload < payloadBytes) {
             int count = (int) Math.min(target.remaining(), payloadBytes - inPayload);
-            archive.read(target.slice(target.position(), count), payloadStart + inPayload);
+            files.read(target.slice(target.position(), count), payloadStart + inPayload);
             target.position(target.position() + count);
         } else {
             ByteBuffer checksum = ByteBuffer.allocate(SnapshotLayout.CRC_BYTES).putInt(checksums[index]);

@@ -6,8 +6,8 @@ import io.paxos.storage.Crc32c;
 import java.nio.ByteBuffer;
 
 /**
- * Reads a snapshot file chunk by chunk, and verifies each chunk before exposing it. The file may still be growing.
- * {@link SnapshotLayout} describes the format.
+ * Reads a snapshot chunk by chunk, and verifies each chunk before exposing it. The chunks come from a file that may
+ * still be growing, or from the pieces of a transfer. {@link SnapshotLayout} describes the format.
  */
 final class ChunkReader {
 
@@ -21,6 +21,9 @@ final class ChunkReader {
     private long chunkCount;
     private long sessionsBytes;
     private long stateBytes;
+
+    /** The number of bytes of the next chunk that {@link #take} has collected. */
+    private int takenBytes;
 
     ChunkReader(ChunkSource file) {
         this.file = file;
@@ -49,27 +52,52 @@ final class ChunkReader {
         }
         buffer.clear().position(SnapshotLayout.BUFFER_HEAD_OFFSET).limit(SnapshotLayout.BUFFER_PAYLOAD_OFFSET);
         file.read(buffer, position);
-        int payloadBytes = buffer.getInt(SnapshotLayout.BUFFER_HEAD_OFFSET + 4);
-        byte nextKind = requireHead(buffer.getInt(SnapshotLayout.BUFFER_HEAD_OFFSET), payloadBytes);
-        int chunkBytes = SnapshotLayout.CHUNK_HEAD_BYTES + payloadBytes + SnapshotLayout.CRC_BYTES;
+        int chunkBytes = requireHead();
         if (limit - position < chunkBytes) {
             return false;
         }
         buffer.limit(SnapshotLayout.BUFFER_HEAD_OFFSET + chunkBytes);
         file.read(buffer, position + SnapshotLayout.CHUNK_HEAD_BYTES);
-        buffer.putInt(0, checksum);
-        int crcOffset = SnapshotLayout.BUFFER_PAYLOAD_OFFSET + payloadBytes;
-        int expected = Crc32c.of(buffer, 0, crcOffset);
-        if (buffer.getInt(crcOffset) != expected) {
-            throw damaged("the chunk does not match its checksum, or does not follow the previous chunk");
-        }
-        acceptChunk(nextKind, payloadBytes, chunkBytes);
-        checksum = expected;
+        verifyChunk(chunkBytes);
         return true;
     }
 
-    /** Checks kind and length before the length is used for a read. */
-    private byte requireHead(int head, int payloadBytes) throws SnapshotException {
+    /**
+     * Consumes bytes that follow the {@link #takenPosition}, up to the end of the next chunk. Reads no file.
+     *
+     * @return true if that chunk is complete and verified
+     * @throws SnapshotException for a bad chunk, whose bytes are then dropped
+     */
+    boolean take(ByteBuffer bytes) throws SnapshotException {
+        if (isAtEnd() || !collect(bytes, SnapshotLayout.CHUNK_HEAD_BYTES)) {
+            return false;
+        }
+        try {
+            int chunkBytes = requireHead();
+            if (!collect(bytes, chunkBytes)) {
+                return false;
+            }
+            verifyChunk(chunkBytes);
+        } catch (SnapshotException damaged) {
+            takenBytes = 0;
+            throw damaged;
+        }
+        takenBytes = 0;
+        return true;
+    }
+
+    /** Returns whether the buffer now holds the wanted number of the next chunk's bytes. */
+    private boolean collect(ByteBuffer bytes, int wantedBytes) {
+        int count = Math.max(0, Math.min(bytes.remaining(), wantedBytes - takenBytes));
+        bytes.get(buffer.clear().array(), SnapshotLayout.BUFFER_HEAD_OFFSET + takenBytes, count);
+        takenBytes += count;
+        return takenBytes >= wantedBytes;
+    }
+
+    /** Checks kind and length before the length is used for a read. Returns the size of the whole chunk. */
+    private int requireHead() throws SnapshotException {
+        int head = buffer.getInt(SnapshotLayout.BUFFER_HEAD_OFFSET);
+        int payloadBytes = buffer.getInt(SnapshotLayout.BUFFER_HEAD_OFFSET + 4);
         byte nextKind = (byte) (head >>> 24);
         boolean isKnown = nextKind >= SnapshotLayout.KIND_SESSIONS
                 && nextKind <= (allowsLogChunks ? SnapshotLayout.KIND_LOG : SnapshotLayout.KIND_END)
@@ -80,10 +108,18 @@ final class ChunkReader {
         if (!isKnown || !isValidLength || (nextKind < kind && nextKind != SnapshotLayout.KIND_END)) {
             throw damaged("the chunk has an invalid kind or length");
         }
-        return nextKind;
+        return SnapshotLayout.CHUNK_HEAD_BYTES + payloadBytes + SnapshotLayout.CRC_BYTES;
     }
 
-    private void acceptChunk(byte nextKind, int payloadBytes, int chunkBytes) throws SnapshotException {
+    /** Verifies the chunk in the buffer, and makes it the current one. */
+    private void verifyChunk(int chunkBytes) throws SnapshotException {
+        byte nextKind = buffer.get(SnapshotLayout.BUFFER_HEAD_OFFSET);
+        int payloadBytes = buffer.getInt(SnapshotLayout.BUFFER_HEAD_OFFSET + 4);
+        int crcOffset = SnapshotLayout.BUFFER_PAYLOAD_OFFSET + payloadBytes;
+        int expected = Crc32c.of(buffer.putInt(0, checksum), 0, crcOffset);
+        if (buffer.getInt(crcOffset) != expected) {
+            throw damaged("the chunk does not match its checksum, or does not follow the previous chunk");
+        }
         if (nextKind == SnapshotLayout.KIND_END) {
             buffer.position(SnapshotLayout.BUFFER_PAYLOAD_OFFSET);
             boolean totalsMatch = buffer.getLong() == chunkCount
@@ -104,6 +140,7 @@ final class ChunkReader {
         kind = nextKind;
         length = payloadBytes;
         position += chunkBytes;
+        checksum = expected;
     }
 
     /** Reads the next chunk like {@link #next}, but reports the file as damaged if there is none. */
@@ -116,6 +153,11 @@ final class ChunkReader {
     /** Returns the offset after the last verified byte. */
     long position() {
         return position;
+    }
+
+    /** Returns the offset of the next byte for {@link #take}. */
+    long takenPosition() {
+        return position + takenBytes;
     }
 
     /** Returns the checksum of the current chunk, which covers all earlier bytes. */

@@ -30,7 +30,7 @@ final class IncomingArchive {
     private final SnapshotId id;
     private final SnapshotMeta meta;
     private final long forceEveryBytes;
-    private final ChunkAssembler assembler;
+    private final ChunkReader chunks;
     private final ArchiveUnpacker unpacker;
 
     /** The store holds all tables, so only the snapshot's id depends on these bytes. */
@@ -49,7 +49,8 @@ final class IncomingArchive {
         this.id = id;
         this.meta = meta;
         this.forceEveryBytes = Math.min(forceEveryBytes, id.bytes() / PROGRESS_STEPS_MIN);
-        this.assembler = new ChunkAssembler(part);
+        this.chunks = new ChunkReader(part);
+        chunks.readHeader();
         this.unpacker = new ArchiveUnpacker(stores.tree(), ReceivedStores.INCOMING);
     }
 
@@ -77,13 +78,13 @@ final class IncomingArchive {
         }
     }
 
-    /** Builds the chunks again from the files, so that the assembler expects the next one. */
+    /** Builds the chunks again from the files, so that the reader expects the next one. */
     private boolean continueAfter(TransferProgress progress) throws IOException {
-        ChunkWriter chunks = new ChunkWriter(this::addStoredChunk, meta);
+        ChunkWriter writer = new ChunkWriter(this::addStoredChunk, meta);
         new ArchiveView(stores.tree(), ReceivedStores.INCOMING, progress.entries())
-                .copyTo(chunks::appendState, progress.archiveBytes());
-        chunks.flush();
-        if (assembler.chunks().checksum() != progress.checksum() || offset() >= id.bytes()) {
+                .copyTo(writer::appendState, progress.archiveBytes());
+        writer.flush();
+        if (chunks.checksum() != progress.checksum() || offset() >= id.bytes()) {
             return false;
         }
         unpacker.resume(progress.entries(), progress.missingBytes());
@@ -95,33 +96,31 @@ final class IncomingArchive {
 
     private void addStoredChunk(ByteBuffer chunk, long position) throws SnapshotException {
         if (position >= SnapshotLayout.HEADER_BYTES) {
-            add(chunk, verified -> {});
+            chunks.take(chunk);
         }
     }
 
     /** Returns the offset of the next expected byte. */
     long offset() {
-        return assembler.offset();
+        return chunks.takenPosition();
     }
 
     /** Stores the next bytes. Fails like {@link IncomingSnapshot#write}. */
     void write(ByteBuffer bytes) throws SnapshotException {
-        add(bytes, this::store);
-    }
-
-    private void add(ByteBuffer bytes, ChunkAssembler.ChunkHandler handler) throws SnapshotException {
         try {
-            assembler.add(bytes, handler);
+            while (chunks.take(bytes)) {
+                storeChunk();
+            }
         } catch (IOException failed) {
             throw failure(failed);
         }
     }
 
-    private void store(ChunkReader chunks) throws IOException {
+    private void storeChunk() throws IOException {
         if (chunks.kind() == SnapshotLayout.KIND_STATE) {
             unpacker.write(ByteBuffer.wrap(chunks.array(), chunks.payloadOffset(), chunks.payloadLength()));
             if (chunks.stateBytes() - recordedBytes >= forceEveryBytes && !unpacker.isInsideHeader()) {
-                recordProgress(chunks);
+                recordProgress();
             }
         } else if (chunks.kind() == SnapshotLayout.KIND_SESSIONS && chunks.payloadLength() <= SECTIONS_BYTES_MAX) {
             int from = chunks.payloadOffset();
@@ -134,7 +133,7 @@ final class IncomingArchive {
     }
 
     /** Leaves the head of the record unforced, because its loss costs only a part of the progress. */
-    private void recordProgress(ChunkReader chunks) throws IOException {
+    private void recordProgress() throws IOException {
         part.requireSpaceForLog();
         unpacker.force();
         List<ArchiveEntry> entries = unpacker.entries();
@@ -157,7 +156,7 @@ final class IncomingArchive {
 
     /** After the last byte, forces the files, reads them back, and passes them to {@link ReceivedStores}. */
     void finish(WriteThrottle throttle) throws SnapshotException {
-        if (!assembler.chunks().isAtEnd()) {
+        if (!chunks.isAtEnd()) {
             throw mismatch("its last chunk goes beyond the end, " + id.bytes());
         }
         try {
@@ -171,11 +170,11 @@ final class IncomingArchive {
     }
 
     private SnapshotId readBack(WriteThrottle throttle) throws IOException {
-        ChunkWriter chunks = new ChunkWriter(ChunkWriter.throttled((chunk, position) -> {}, throttle), meta);
-        chunks.append(SnapshotLayout.KIND_SESSIONS, sections, 0, sections.length);
+        ChunkWriter writer = new ChunkWriter(ChunkWriter.throttled((chunk, position) -> {}, throttle), meta);
+        writer.append(SnapshotLayout.KIND_SESSIONS, sections, 0, sections.length);
         ArchiveView files = ArchiveView.of(stores.tree(), ReceivedStores.INCOMING);
-        files.copyTo(chunks::appendState, files.bytes());
-        return chunks.end();
+        files.copyTo(writer::appendState, files.bytes());
+        return writer.end();
     }
 
     void close() {

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives another member's snapshot into a temporary file. Each chunk is verified on arrival, so a bad chunk does not
- * restart the transfer. Internal: applications must not depend on this class.
+ * Receives another member's snapshot into a temporary file. Each chunk is verified on arrival, in memory, so a bad
+ * chunk does not restart the transfer. Internal: applications must not depend on this class.
  * <pre>
  * open ── finish ──▶ done                                the store keeps the snapshot
  * open ── close, crash ──▶ done                          a later transfer resumes after the last intact chunk
@@ -164,8 +164,8 @@ public final class IncomingSnapshot implements Closeable {
                 archive.write(bytes);
                 offset = archive.offset();
             } else if (meta != null) {
-                append(bytes);
-                while (chunkReader.next(offset)) {
+                append(bytes.duplicate());
+                while (chunkReader.take(bytes)) {
                     requireExpectedIdIfComplete(meta);
                 }
                 if (follower != null) {

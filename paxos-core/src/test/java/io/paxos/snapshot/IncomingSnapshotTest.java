@@ -93,6 +93,25 @@ final class IncomingSnapshotTest {
     }
 
     @Test
+    void piecesMayEndWithinTheHeadOrTheChecksumOfAChunk() throws IOException {
+        IncomingSnapshot incoming = store.receive(id);
+        SnapshotSamples.send(incoming, file, 3);
+        incoming.finish();
+        assertReceived();
+    }
+
+    @Test
+    void chunkWithABadLengthIsSentAgain() throws IOException {
+        IncomingSnapshot incoming = store.receive(id);
+        byte[] bad = SnapshotSamples.flipped(file, SECOND_CHUNK + 4, 0x40);
+        assertRefused(SnapshotException.Kind.DAMAGED, () -> SnapshotSamples.send(incoming, bad, SECOND_CHUNK + 5));
+        assertEquals(SECOND_CHUNK, incoming.offset());
+        SnapshotSamples.send(incoming, file, 50_000);
+        incoming.finish();
+        assertReceived();
+    }
+
+    @Test
     void aBadHeaderIsSentAgain() throws IOException {
         IncomingSnapshot incoming = store.receive(id);
         byte[] bad = SnapshotSamples.flipped(file, 33, 1);

@@ -84,7 +84,7 @@ final class StoreMutants {
                                 TRANSFER + "filesAreCompleteAndDurableAfterAPowerLossAtAnyCall",
                                 "the simulated store has one file, which its flush forces"),
                 Mutant.of("resumed-files-not-verified", "R10", "a transfer resumes after damaged files, and never ends")
-                        .in("IncomingArchive", "assembler.chunks().checksum() != progress.checksum() || ", "")
+                        .in("IncomingArchive", "chunks.checksum() != progress.checksum() || ", "")
                         .caughtBy(TRANSFER + "storedFileThatHasChangedIsFetchedAgain", "no fault damages a store"),
                 Mutant.of("store-deleted-in-place", "R10", "a power loss leaves a partly deleted store in use")
                         .in(DIRECTORY, "tree.rename(CURRENT, OLD);", "tree.delete(CURRENT);")
