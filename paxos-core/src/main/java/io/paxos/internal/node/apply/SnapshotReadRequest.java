@@ -12,4 +12,13 @@ import io.paxos.model.SnapshotId;
  *     snapshot that covers it
  * @param length maximum size of the piece in bytes
  */
-public record SnapshotReadRequest(long id, SnapshotId wanted, long offset, int length) {}
+public record SnapshotReadRequest(long id, SnapshotId wanted, long offset, int length) {
+
+    /** The snapshot that a probe asks for. No snapshot is that short. */
+    public static final SnapshotId PROBED = new SnapshotId(1, 1, 0);
+
+    /** Returns whether this is a first request or a probe. Behind another member's pieces, those would time out. */
+    public boolean isUrgent() {
+        return wanted.isNone() || wanted.equals(PROBED);
+    }
+}

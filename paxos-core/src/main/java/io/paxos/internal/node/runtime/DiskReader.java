@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the read thread, which reads the log and snapshots so that the {@link CoreLoop} never waits for a read. Reads of
- * the log overtake the waiting pieces of snapshots, also while a {@link TransferThrottle} delays those.
+ * the log overtake the waiting pieces of snapshots, also while a {@link DutyCycleThrottle} delays those.
  */
 final class DiskReader implements SerialTask {
 
@@ -32,7 +32,7 @@ final class DiskReader implements SerialTask {
     private final TaskHealth health;
 
     // Only the read thread uses these fields.
-    private final TransferThrottle throttle;
+    private final DutyCycleThrottle throttle;
 
     /** The driver bounds the number of pieces. */
     private final Queue<SnapshotReadRequest> pieces = new ArrayDeque<>();
@@ -44,7 +44,7 @@ final class DiskReader implements SerialTask {
 
     DiskReader(JournalTasks journal, SnapshotTasks snapshots, StopSignal stop, NodeInstruments instruments) {
         this.health = instruments.tasks();
-        this.throttle = new TransferThrottle(instruments.volume(), System::nanoTime, stop);
+        this.throttle = DutyCycleThrottle.forTransfers(instruments.volume(), System::nanoTime, stop);
         this.journal = journal;
         this.snapshots = snapshots;
         this.stop = stop;
@@ -55,9 +55,7 @@ final class DiskReader implements SerialTask {
     }
 
     void serve(SnapshotReadRequest read) {
-        // A first request and a probe name no real snapshot. Behind another member's pieces, they would time out.
-        boolean isUrgent = read.wanted().bytes() <= 1;
-        reads.put(isUrgent ? () -> snapshots.serve(read) : () -> pieces.add(read));
+        reads.put(read.isUrgent() ? () -> snapshots.serve(read) : () -> pieces.add(read));
     }
 
     /** Wakes the read thread so that it can end. */

@@ -47,7 +47,7 @@ final class SnapshotWorker implements SnapshotTasks.Owner {
     private final TaskHealth health;
     private final SharedLimits limits;
     private final DutyCycleThrottle throttle;
-    private final TransferThrottle receiveThrottle;
+    private final DutyCycleThrottle receiveThrottle;
     private final BatchQueue<SnapshotTask> queue = new BatchQueue<>();
 
     /** Captures that wait for their task, in order. The thread that takes one from here must release it. */
@@ -93,7 +93,7 @@ final class SnapshotWorker implements SnapshotTasks.Owner {
         this.callers = new WaitingCallers<>(callbacks);
         this.stop = stop;
         this.throttle = throttle;
-        this.receiveThrottle = new TransferThrottle(instruments.volume(), System::nanoTime, stop);
+        this.receiveThrottle = DutyCycleThrottle.forTransfers(instruments.volume(), System::nanoTime, stop);
     }
 
     BatchQueue<SnapshotTask> waitingTasks() {
@@ -181,7 +181,7 @@ final class SnapshotWorker implements SnapshotTasks.Owner {
     public WriteThrottle beforeWrite() {
         writeStartNanos = System.nanoTime();
         writeEvent = instruments.events().beginSnapshot();
-        throttle.begin();
+        throttle.beginStep();
         return throttle;
     }
 

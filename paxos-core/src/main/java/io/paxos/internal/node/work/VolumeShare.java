@@ -10,8 +10,19 @@ import org.jspecify.annotations.Nullable;
 public final class VolumeShare implements LogVolume {
     /** The logs of one host, the bytes that they retain, and the latency of their forces. */
     public static final class Usage {
+        /** A force is slow if it takes longer than this, and more than twice the usual time. */
         private static final long SLOW_FORCE_NANOS = 10_000_000;
+
         private static final long SLOW_PERIOD_NANOS = 1_000_000_000;
+
+        /** The usual time is a moving average over about this many forces. */
+        private static final int AVERAGED_FORCES = 32;
+
+        /** Begins at 0, so a new member gets the lowest limit. Guarded by this object. */
+        private long usualForceNanos;
+
+        /** When the last step of a snapshot transfer ended, or null. */
+        private volatile @Nullable Long transferStepNanos;
 
         /** When the last slow force ended, or null. */
         private volatile @Nullable Long slowForceEndNanos;
@@ -24,17 +35,33 @@ public final class VolumeShare implements LogVolume {
             retainedBytes += moreBytes;
         }
 
-        /** Records a force of a log. All callers must use the same clock. */
-        public void onForce(long durationNanos, long nowNanos) {
-            if (durationNanos > SLOW_FORCE_NANOS) {
+        /**
+         * Records a force of a log. All callers must use the same clock. Forces during a transfer do not change the
+         * usual time. Otherwise the delays that the transfer causes would become usual.
+         */
+        public synchronized void onForce(long durationNanos, long nowNanos) {
+            long limitNanos = Math.max(SLOW_FORCE_NANOS, 2 * usualForceNanos);
+            if (durationNanos > limitNanos) {
                 slowForceEndNanos = nowNanos;
+            }
+            if (!isRecent(transferStepNanos, nowNanos)) {
+                // The limit keeps a single stall from distorting the average.
+                usualForceNanos += (Math.min(durationNanos, limitNanos) - usualForceNanos) / AVERAGED_FORCES;
             }
         }
 
-        /** Returns whether a force has taken over 10 ms within the last second. */
+        /** Records that a snapshot transfer has just used the volume. */
+        public void onTransferStep(long nowNanos) {
+            transferStepNanos = nowNanos;
+        }
+
+        /** Returns whether a force has been slow within the last second. */
         public boolean hasSlowForces(long nowNanos) {
-            Long endNanos = slowForceEndNanos;
-            return endNanos != null && nowNanos - endNanos < SLOW_PERIOD_NANOS;
+            return isRecent(slowForceEndNanos, nowNanos);
+        }
+
+        private static boolean isRecent(@Nullable Long eventNanos, long nowNanos) {
+            return eventNanos != null && nowNanos - eventNanos < SLOW_PERIOD_NANOS;
         }
     }
 

@@ -15,7 +15,7 @@ class TransferThrottleTest {
     /** The origin of {@link System#nanoTime} is arbitrary. */
     private long nowNanos = -500 * MILLI;
 
-    private final TransferThrottle throttle = new TransferThrottle(volume, () -> nowNanos, new StopSignal());
+    private final DutyCycleThrottle throttle = DutyCycleThrottle.forTransfers(volume, () -> nowNanos, new StopSignal());
 
     private long pauseMillisAfterStep(long millis) {
         throttle.beginStep();
@@ -36,6 +36,58 @@ class TransferThrottleTest {
         nowNanos += 919 * MILLI;
         assertEquals(120, pauseMillisAfterStep(40));
         assertEquals(0, pauseMillisAfterStep(40));
+    }
+
+    /** Runs forces without a transfer, until the volume has forgotten any slow one. */
+    private void forceForTenSeconds(long millis) {
+        for (long end = nowNanos + 10_000 * MILLI; nowNanos < end; nowNanos += millis * MILLI) {
+            volume.onForce(millis * MILLI, nowNanos);
+        }
+    }
+
+    private long pauseMillisAfterForce(long millis) {
+        volume.onForce(millis * MILLI, nowNanos);
+        return pauseMillisAfterStep(40);
+    }
+
+    @Test
+    void diskThatIsAlwaysSlowThrottlesOnlyAtTwiceItsUsualTime() {
+        forceForTenSeconds(30);
+        assertEquals(0, pauseMillisAfterForce(55));
+        assertEquals(120, pauseMillisAfterForce(65));
+    }
+
+    @Test
+    void delaysDuringATransferNeverBecomeUsual() {
+        forceForTenSeconds(2);
+        for (int step = 0; step < 1_000; step++) {
+            assertEquals(120, pauseMillisAfterForce(30));
+        }
+    }
+
+    @Test
+    void fewSlowForcesOfAStartDoNotRaiseTheLimit() {
+        for (int force = 0; force < 10; force++) {
+            volume.onForce(50 * MILLI, nowNanos);
+        }
+        nowNanos += 1_000 * MILLI;
+        assertEquals(120, pauseMillisAfterForce(11));
+    }
+
+    @Test
+    void stallBeforeTheTransferDoesNotHideSlowForces() {
+        forceForTenSeconds(2);
+        volume.onForce(5_000 * MILLI, nowNanos);
+        nowNanos += 1_000 * MILLI;
+        assertEquals(120, pauseMillisAfterForce(11));
+    }
+
+    @Test
+    void usualTimeFollowsTheDiskAfterATransfer() {
+        forceForTenSeconds(30);
+        assertEquals(0, pauseMillisAfterForce(30));
+        forceForTenSeconds(2);
+        assertEquals(120, pauseMillisAfterForce(11));
     }
 
     @Test

@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the journal, the sender and the receiver of a snapshot are connected to the {@link TransferThrottle}. */
+/** Checks that the journal, the sender and the receiver of a snapshot are connected to the throttle. */
 class YieldingTransferTest {
 
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(90);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.protocol.Backlog;
 import io.paxos.message.Message;
 import io.paxos.message.Message.SnapshotOrder;
@@ -46,7 +47,7 @@ final class SnapshotFetch {
     private static final int KEEPALIVE_MILLIS = 1_000;
 
     /** Asks for a snapshot that cannot exist. Every release answers it, and neither reads nor retains a file. */
-    static final SnapshotRequest PROBE = new SnapshotRequest(1, new SnapshotId(1, 1, 0), 0, 1);
+    static final SnapshotRequest PROBE = new SnapshotRequest(1, SnapshotReadRequest.PROBED, 0, 1);
 
     /** After more rounds without a suitable snapshot, the fetch accepts a lower floor. */
     private static final int REFUSED_ROUNDS_MAX = 2;
