@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Consecutive reads of one connection. They are one request to the node, and one entry of the reply queue.
  * <pre>
- *   0 ── written ──▶ sent ── ready ──▶ confirmed ── read by the attempt in flight ──▶ results.size() ── open ──▶ end
+ *   0 ── written ──▶ sent ── ready ──▶ confirmed ── in this attempt ──▶ results.size()
  * </pre>
  *
  * <p>Each read passes the budgets on its own. If one is deferred, the earlier replies can leave, and the connection

@@ -93,7 +93,7 @@ class ReadRunTest {
         assertTrue(memory.bytes() < 1_000, "the client holds " + memory.bytes());
         executedReads = 0;
         send("GET large\n".repeat(LARGE_IN_BUDGET + 1));
-        inFlight.element().work.get();
+        var unused = inFlight.element().work.get();
         assertEquals(LARGE_IN_BUDGET, executedReads);
         channel.finishAndReleaseAll();
     }
@@ -226,7 +226,7 @@ class ReadRunTest {
     @Test
     void eachReadOfAFailedRunGetsTheErrorAndIsCounted() {
         send("GET large\nGET k\nSTRLEN k\nPING\n");
-        inFlight.element().work.get();
+        var unused = inFlight.element().work.get();
 
         assertEquals("-OVERLOADED x\r\n".repeat(3) + "+PONG\r\n", end(Refusals.Limit.IN_FLIGHT.refusal("x")));
         assertEquals(3, port.refusals().count(Refusals.Limit.IN_FLIGHT));
@@ -257,7 +257,7 @@ class ReadRunTest {
     @Test
     void onlyTheLastExecutionOfARunCounts() {
         send("GET large\nGET k\n");
-        inFlight.element().work.get();
+        var unused = inFlight.element().work.get();
         store.execute(KvCommand.of(Operation.DEL, "k".getBytes(ISO_8859_1)));
 
         assertEquals("L$-1\r\n", shortened(runNext()));
@@ -269,7 +269,7 @@ class ReadRunTest {
         Request late = inFlight.element();
         assertEquals("-TRYAGAIN late\r\n".repeat(2), end(TIMEOUT));
 
-        late.work.get();
+        var unused = late.work.get();
         assertEquals(0, executedReads);
     }
 }
