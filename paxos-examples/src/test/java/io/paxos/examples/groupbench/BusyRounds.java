@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
  * ops_s, ratio           commands per second, and their ratio to the first number of groups in the same round
  * host_us, client_us     processor time per command: of all servers together, and of the client
  * forces, frames         per command, for all servers together
+ * allocated              bytes of heap per command, for all servers together
+ * calls                  system calls per command, for all servers together; needs --count-calls
  * per_slot               commands per chosen slot
  * rss_mib, threads       for all servers together; memory can remain from an earlier cluster
  * </pre>
@@ -53,7 +55,7 @@ final class BusyRounds {
             }
             Collections.reverse(order);
         }
-        table.printMedians("ops_s", "ratio", "p50_ms", "p99_ms", "host_us", "forces", "per_slot", "elections");
+        table.printMedians("ops_s", "ratio", "p50_ms", "p99_ms", "host_us", "per_slot", "allocated", "calls", "elections");
     }
 
     private void warmUp(Testbed testbed, int groups) throws IOException, InterruptedException {
@@ -85,13 +87,16 @@ final class BusyRounds {
             testbed.client().ask("interval");
             Measures used = testbed.measure(Duration.ofSeconds(options.seconds));
             Measures row = Measures.parse(testbed.client().ask("interval"));
+            if (options.countsCalls) {
+                row.add("calls", countCallsPerCommand(testbed));
+            }
             testbed.client().ask("stop-load", inFlight);
 
             int firstGroups = options.groups().get(0);
             Measures first = groups == firstGroups ? row : table.latest(caseOf(testbed.name(), firstGroups, inFlight));
             row.add("ratio", row.get("ops_s") / first.get("ops_s"));
             double commands = row.get("ops_s") * used.get("seconds");
-            for (String name : List.of("host_us", "host_kernel_us", "client_us", "forces", "frames")) {
+            for (String name : List.of("host_us", "host_kernel_us", "client_us", "forces", "frames", "allocated")) {
                 row.add(name, used.get(name) / commands);
             }
             row.add("per_slot", commands / used.get("slots"));
@@ -101,6 +106,12 @@ final class BusyRounds {
             table.add(caseOf(testbed.name(), groups, inFlight), row, used);
         }
         testbed.verifyAndRemove();
+    }
+
+    /** Counting slows the servers, so it has an interval of its own. */
+    private double countCallsPerCommand(Testbed testbed) throws IOException {
+        double callsPerSecond = LinuxUsage.countCallsPerSecond(testbed.servers(), options.seconds);
+        return callsPerSecond / Measures.parse(testbed.client().ask("interval")).get("ops_s");
     }
 
     private void compare(String system, String peer, int groups) {

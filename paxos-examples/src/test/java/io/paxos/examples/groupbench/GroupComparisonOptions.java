@@ -54,6 +54,9 @@ final class GroupComparisonOptions {
     @Option(names = "--heartbeat", description = "Milliseconds, or 0 for the default. Elections start after 6 to 9.")
     int heartbeatMillis;
 
+    @Option(names = "--count-calls", description = "If busy: counts the system calls. Needs perf and root.")
+    boolean countsCalls;
+
     @Option(names = "--jraft", description = "Adds SOFAJRaft, from the directory that the profile jraft fills.")
     @Nullable
     Path jraft;

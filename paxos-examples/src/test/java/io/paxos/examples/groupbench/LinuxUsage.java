@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.groupbench;
 
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
 import static java.lang.Integer.parseInt;
 
 import java.io.IOException;
@@ -36,6 +38,20 @@ final class LinuxUsage {
         try (Stream<Path> files = Files.list(fileOf(worker, "fd"))) {
             totals.add("files", files.count());
         }
+    }
+
+    /** Counts the system calls of the processes with {@code perf}, which needs root. */
+    static double countCallsPerSecond(List<WorkerProcess> workers, int seconds) throws IOException {
+        String pids = workers.stream().map(worker -> "" + worker.process().pid()).collect(Collectors.joining(","));
+        Process perf = new ProcessBuilder(
+                        "perf", "stat", "-x", ",", "-e", "raw_syscalls:sys_enter", "-p", pids, "sleep", "" + seconds)
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(perf.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (!output.matches("(?s)\\d+,.*")) {
+            throw new IOException("perf has not counted the system calls: " + output);
+        }
+        return Double.parseDouble(output.substring(0, output.indexOf(','))) / seconds;
     }
 
     private static Path fileOf(WorkerProcess worker, String name) {

@@ -54,6 +54,10 @@ final class Testbed {
         return servers.get(server - 1);
     }
 
+    List<WorkerProcess> servers() {
+        return List.copyOf(servers);
+    }
+
     Path directoryOf(int server) {
         return home.resolve("n" + server);
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.groupbench;
 
+import java.util.stream.LongStream;
+import com.sun.management.ThreadMXBean;
 import static io.paxos.examples.groupbench.MeasuredSystem.TIMEOUT;
 import static java.lang.Integer.parseInt;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -89,7 +91,9 @@ final class WorkerCommands {
     private Measures counters() {
         Measures totals = new Measures();
         server.counters().forEach(totals::add);
-        return totals.add("jit_ms", ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        return totals.add("jit_ms", ManagementFactory.getCompilationMXBean().getTotalCompilationTime())
+                .add("allocated", LongStream.of(threads.getThreadAllocatedBytes(threads.getAllThreadIds())).sum());
     }
 
     private static long measureHeapBytes() {
