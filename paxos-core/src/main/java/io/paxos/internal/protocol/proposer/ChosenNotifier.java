@@ -2,6 +2,7 @@
 package io.paxos.internal.protocol.proposer;
 
 import io.paxos.internal.protocol.EffectsBuilder;
+import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Message.ChosenNotice;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
@@ -16,36 +17,56 @@ import java.util.List;
  * messages. A separate notice would wake each follower once more per slot. If no accept follows, the notice is sent
  * alone after a few milliseconds.
  *
+ * <p>While the slots of a crowded host queue, a notice waits for several slots, or for one heartbeat interval. The
+ * followers then apply those slots together, which saves them work.
+ *
  * <p>While callers wait at a follower, the notice is sent at once. The follower can answer them only after it has
  * applied the slot itself.
  */
 final class ChosenNotifier {
 
-    private final long delayMillis;
+    /** The number of slots that a crowded host announces together. */
+    private static final int COLLECTED_SLOTS = 4;
+
+    private final Timing timing;
     private SlotSet unannounced = new SlotSet();
+    private int slots;
     private long oldestChosenMillis;
 
-    /** @param delayMillis how long a notice may wait for the next accept */
-    ChosenNotifier(long delayMillis) {
-        this.delayMillis = delayMillis;
+    ChosenNotifier(Timing timing) {
+        this.timing = timing;
     }
 
     /** Adds a slot to the next announcement. */
     void chosen(long slot, long nowMillis) {
-        if (unannounced.isEmpty()) {
+        if (slots++ == 0) {
             oldestChosenMillis = nowMillis;
         }
         unannounced.add(new SlotRange(slot, slot));
     }
 
-    boolean isDue(boolean atOnce, long nowMillis) {
-        return !unannounced.isEmpty() && (atOnce || nowMillis - oldestChosenMillis >= delayMillis);
+    boolean isEmpty() {
+        return slots == 0;
+    }
+
+    /** Returns whether the notice has waited long enough for the next accept. */
+    boolean isOverdue(long nowMillis) {
+        return nowMillis - oldestChosenMillis >= timing.noticeMillis();
+    }
+
+    /**
+     * Returns whether a crowded host has collected enough slots, or has waited long enough.
+     *
+     * @param alpha the followers may refuse votes if they have missed more than this many chosen slots
+     */
+    boolean hasCollectedEnough(int alpha, long nowMillis) {
+        return slots >= Math.min(COLLECTED_SLOTS, alpha) || nowMillis - oldestChosenMillis >= timing.heartbeatMillis();
     }
 
     /** Announces all collected slots, with one notice per consecutive range. */
     void send(Ballot ballot, long knownChosen, List<NodeId> to, EffectsBuilder out) {
-        for (SlotRange slots : unannounced.ranges()) {
-            ChosenNotice notice = new ChosenNotice(ballot, slots, knownChosen);
+        for (SlotRange range : unannounced.ranges()) {
+            ChosenNotice notice = new ChosenNotice(ballot, range, knownChosen);
             for (NodeId other : to) {
                 out.sendNow(other, notice);
             }
@@ -55,5 +76,6 @@ final class ChosenNotifier {
 
     void clear() {
         unannounced = new SlotSet();
+        slots = 0;
     }
 }

@@ -333,10 +333,7 @@ public final class Proposer {
             window.removeChosen();
             window.closeConfirmed(out);
             // Announce first. A member at its limit of open votes can vote again once it learns which slots are chosen.
-            boolean atOnce = draining
-                    || hasLeftScope()
-                    || window.hasWork(out.nowMillis())
-                    || out.nowMillis() < announcePromptlyUntilMillis;
+            boolean atOnce = draining || hasLeftScope() || out.nowMillis() < announcePromptlyUntilMillis;
             window.announce(atOnce, out);
             if (!draining) {
                 window.fill(out);

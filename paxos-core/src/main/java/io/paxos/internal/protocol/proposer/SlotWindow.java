@@ -97,7 +97,7 @@ final class SlotWindow {
         this.timestamps = shared.timestamps;
         this.readers = shared.readers;
         this.peers = shared.peers;
-        this.notifier = new ChosenNotifier(shared.timing.noticeMillis());
+        this.notifier = new ChosenNotifier(shared.timing);
         this.retransmitter = new AcceptRetransmitter(shared.timing, scope, acceptor);
     }
 
@@ -140,7 +140,7 @@ final class SlotWindow {
     }
 
     /** Whether {@link #fill} would propose a recovered value or queued commands. */
-    boolean hasWork(long nowMillis) {
+    private boolean hasWork(long nowMillis) {
         return hasCapacity() && (!recovered.isEmpty() || hasCommandsToPropose(nowMillis));
     }
 
@@ -307,9 +307,16 @@ final class SlotWindow {
         }
         replication.push(chosenInStep, learner.knownChosen(), out);
         chosenInStep.clear();
-        if (notifier.isDue(atOnce || includesRecoveredSlot || readers.hasHolders(), out.nowMillis())) {
+        boolean isUrgent = atOnce || includesRecoveredSlot || readers.hasHolders();
+        if (!notifier.isEmpty() && (isUrgent || isNoticeDue(out.nowMillis()))) {
             notifier.send(ballot, learner.knownChosen(), memberships.otherVoters(), out);
         }
+    }
+
+    private boolean isNoticeDue(long nowMillis) {
+        return pace() == SlotPace.FREE
+                ? hasWork(nowMillis) || notifier.isOverdue(nowMillis)
+                : notifier.hasCollectedEnough(scope.membership().alpha(), nowMillis);
     }
 
     /** Resends overdue accepts to the voters that have not voted. */
@@ -324,7 +331,7 @@ final class SlotWindow {
 
     /** Whether no notice and no membership command waits for the time to pass. */
     boolean onlyAwaitsVotes() {
-        return membershipCommand == null && !notifier.isDue(true, 0);
+        return membershipCommand == null && notifier.isEmpty();
     }
 
     /** Whether a membership command is queued or in flight. */
