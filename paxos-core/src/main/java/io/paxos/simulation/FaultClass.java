@@ -133,7 +133,13 @@ public enum FaultClass {
      * The last founding voter is a witness, unless it would be a quorum by itself or there are fewer than three. With
      * hosts, one or two of them are witnesses. If the seed decides, one run in eight has it.
      */
-    WITNESS;
+    WITNESS,
+
+    /**
+     * A busy node checks its timers only at intervals, as real nodes do. Without this class, it checks them after each
+     * input. If the seed decides, half of the runs with one log have it. Hosts make this choice by their load.
+     */
+    LATE_TIMERS;
 
     private final boolean survivable;
 

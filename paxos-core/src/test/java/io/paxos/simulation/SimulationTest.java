@@ -138,7 +138,8 @@ class SimulationTest {
             case FORCE_FAILS, WRITE_FAILS, DISK_FULL -> TraceEvent.Kind.STOPPED;
             case READ_FAILS -> TraceEvent.Kind.START_REFUSED;
             case ROLLED_BACK_DIRECTORY -> TraceEvent.Kind.LOST_FOR_GOOD;
-            case CLOCKS_OUT_OF_BOUND, BOUNDED_READS, LOCAL_READERS, WITNESS -> TraceEvent.Kind.MESSAGE_SENT;
+            case CLOCKS_OUT_OF_BOUND, BOUNDED_READS, LOCAL_READERS, WITNESS, LATE_TIMERS ->
+                TraceEvent.Kind.MESSAGE_SENT;
             case IDLE_PERIODS, SLOW_LINKS, MOVING_ADDRESSES, RESTORES, PREFERRED_LEADERS, LOG_READERS ->
                 TraceEvent.Kind.MESSAGE_SENT;
             case MEMBERSHIP -> TraceEvent.Kind.MEMBERSHIP_CHANGED;

@@ -9,13 +9,17 @@ public final class TestRuns {
     private static final FaultPlan IN_MEMORY = FaultPlan.drawn()
             .without(FaultClass.STORES_ON_DISK)
             .without(FaultClass.LOCAL_READERS)
-            .without(FaultClass.WITNESS);
+            .without(FaultClass.WITNESS)
+            .without(FaultClass.LATE_TIMERS);
 
-    /** All faults except membership changes, stores, local readers and witnesses. Most recorded seeds belong here. */
+    /**
+     * All faults except membership changes, stores, local readers, witnesses and late timers. Most recorded seeds belong
+     * here.
+     */
     public static final SimulationOptions FIXED_MEMBERS =
             SimulationOptions.DEFAULT.withFaults(IN_MEMORY.without(FaultClass.MEMBERSHIP));
 
-    /** All faults except stores, local readers and witnesses, with membership changes in every run. */
+    /** Like {@link #FIXED_MEMBERS}, but with membership changes in every run. */
     public static final SimulationOptions CHANGING_MEMBERS =
             SimulationOptions.DEFAULT.withFaults(IN_MEMORY.with(FaultClass.MEMBERSHIP));
 

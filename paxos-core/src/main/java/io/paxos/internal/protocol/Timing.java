@@ -46,4 +46,9 @@ public record Timing(
                 retransmitMillis,
                 DEFAULT_NOTICE_MILLIS);
     }
+
+    /** Returns the time between two periodic checks of the timers. */
+    public long tickMillis() {
+        return Math.max(1, heartbeatMillis / 5);
+    }
 }

@@ -55,7 +55,8 @@ final class BusyRounds {
             }
             Collections.reverse(order);
         }
-        table.printMedians("ops_s", "ratio", "p50_ms", "p99_ms", "host_us", "per_slot", "allocated", "calls", "elections");
+        table.printMedians(
+                "ops_s", "ratio", "p50_ms", "p99_ms", "host_us", "per_slot", "allocated", "calls", "elections");
     }
 
     private void warmUp(Testbed testbed, int groups) throws IOException, InterruptedException {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.groupbench;
 
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Collectors;
 import static java.lang.Integer.parseInt;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the use of resources from {@code /proc}. */
@@ -42,7 +42,8 @@ final class LinuxUsage {
 
     /** Counts the system calls of the processes with {@code perf}, which needs root. */
     static double countCallsPerSecond(List<WorkerProcess> workers, int seconds) throws IOException {
-        String pids = workers.stream().map(worker -> "" + worker.process().pid()).collect(Collectors.joining(","));
+        String pids =
+                workers.stream().map(worker -> "" + worker.process().pid()).collect(Collectors.joining(","));
         Process perf = new ProcessBuilder(
                         "perf", "stat", "-x", ",", "-e", "raw_syscalls:sys_enter", "-p", pids, "sleep", "" + seconds)
                 .redirectErrorStream(true)

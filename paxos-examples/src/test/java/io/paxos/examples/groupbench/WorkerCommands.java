@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.groupbench;
 
-import java.util.stream.LongStream;
-import com.sun.management.ThreadMXBean;
 import static io.paxos.examples.groupbench.MeasuredSystem.TIMEOUT;
 import static java.lang.Integer.parseInt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.sun.management.ThreadMXBean;
 import io.paxos.examples.groupbench.MeasuredSystem.ClusterShape;
 import io.paxos.examples.groupbench.MeasuredSystem.MeasuredClient;
 import io.paxos.examples.groupbench.MeasuredSystem.MeasuredServer;
@@ -20,6 +19,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /** The main loop of a server or client process. It answers each line of its input, and ends with its input. */
 final class WorkerCommands {
@@ -93,7 +93,10 @@ final class WorkerCommands {
         server.counters().forEach(totals::add);
         ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         return totals.add("jit_ms", ManagementFactory.getCompilationMXBean().getTotalCompilationTime())
-                .add("allocated", LongStream.of(threads.getThreadAllocatedBytes(threads.getAllThreadIds())).sum());
+                .add(
+                        "allocated",
+                        LongStream.of(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))
+                                .sum());
     }
 
     private static long measureHeapBytes() {

@@ -106,7 +106,7 @@ public final class HostTicks {
 
     public HostTicks(
             Timing timing, HostSettings.Crowding crowding, HostLinks links, HostLimits limits, HostBeats beats) {
-        long intervalMillis = NodeTicks.intervalMillis(timing.heartbeatMillis());
+        long intervalMillis = timing.tickMillis();
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
         this.excusedTicks = HostView.EXCUSED_TIMEOUTS * timing.electionTimeoutMaxMillis() / intervalMillis;
         // A longer stride would count as lag, and would delay the beats.

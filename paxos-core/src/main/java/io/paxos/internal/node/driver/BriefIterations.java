@@ -5,9 +5,11 @@ import io.paxos.message.Message;
 
 /**
  * Decides whether an iteration is <em>brief</em>: it only advances slots, and checks no timer and no other duty. With
- * many busy groups, those checks cost more than the slot, because their objects have left the processor's caches.
+ * many busy groups, those checks cost more than the slot, because their objects have left the processor's caches. In a
+ * new JVM, they would also keep the compiler from the code of the slots.
  *
- * <p>The host allows brief iterations between two ticks. So a duty is late by at most one tick, and time stays exact.
+ * <p>Iterations are brief only between two ticks. So a duty is late by at most one tick, and time stays exact. A
+ * crowded host plans its ticks itself. Elsewhere, a full iteration is due one tick interval after the last.
  */
 final class BriefIterations {
     /** With more waiting bytes, the limits on the backlog must react at once. */
@@ -15,19 +17,24 @@ final class BriefIterations {
 
     private final DiskMonitor disk;
     private final ApplyFeed feed;
-    private boolean wasSteady;
+    private final long tickMillis;
+
+    /** From this time on, iterations are full. */
+    private long fullFromMillis = Long.MIN_VALUE;
+
     private boolean isBrief;
     private boolean isSlotInput;
     private boolean hadSlotInput;
 
-    BriefIterations(DiskMonitor disk, ApplyFeed feed) {
+    BriefIterations(DiskMonitor disk, ApplyFeed feed, long tickMillis) {
         this.disk = disk;
         this.feed = feed;
+        this.tickMillis = tickMillis;
     }
 
     /** Returns whether the iteration begins as a brief one. */
-    boolean begin(boolean isAllowed) {
-        isBrief = isAllowed && wasSteady;
+    boolean begin(boolean isAllowed, long nowMillis) {
+        isBrief = isAllowed && nowMillis < fullFromMillis;
         isSlotInput = false;
         hadSlotInput = false;
         return isBrief;
@@ -59,17 +66,18 @@ final class BriefIterations {
     /** Requests all checks, because the core has reported more than chosen slots. */
     void onNotice() {
         isBrief = false;
-        wasSteady = false;
+        fullFromMillis = Long.MIN_VALUE;
     }
 
-    /** Returns whether the iteration may end as a brief one. */
+    /** Returns whether the iteration may end as a brief one. Without an input, it is a tick. */
     boolean mayEnd() {
-        return isBrief && keepsUp();
+        return isBrief && hadSlotInput && keepsUp();
     }
 
     /** @param isSteady whether the replica is ready, and no read waits for a slot */
-    void afterFullIteration(boolean isSteady) {
-        wasSteady = isSteady && keepsUp();
+    void afterFullIteration(boolean isSteady, boolean isHostCrowded, long nowMillis) {
+        long nextTickMillis = isHostCrowded ? Long.MAX_VALUE : nowMillis + tickMillis;
+        fullFromMillis = isSteady && keepsUp() ? nextTickMillis : Long.MIN_VALUE;
     }
 
     private boolean keepsUp() {

@@ -204,7 +204,7 @@ public final class Driver {
         }
         snapshots.setTime(nowMillis);
         boolean timeAdvanced = clock.advance(nowMillis);
-        hasSkippedTimers = parts.brief.begin(mayBeBrief && !clock.wasPaused());
+        hasSkippedTimers = parts.brief.begin(mayBeBrief && !clock.wasPaused(), nowMillis);
         if (hasSkippedTimers) {
             core.step(new Event.ClockAdvanced(clock.coreMillis()));
             return;
@@ -237,7 +237,8 @@ public final class Driver {
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }
         runDuties();
-        parts.brief.afterFullIteration(tickPort.isCrowded() && isReady() && reads.isEmpty() && logReads.isEmpty());
+        boolean isSteady = isReady() && reads.isEmpty() && logReads.isEmpty();
+        parts.brief.afterFullIteration(isSteady, tickPort.isCrowded(), clock.iterationMillis());
         return true;
     }
 

@@ -64,7 +64,7 @@ public final class DriverParts {
                 options.applyBacklogBytesMax(),
                 options.limits().pageBytesMax(),
                 options.limits().pageSlotsMax());
-        this.brief = new BriefIterations(disk, feed);
+        this.brief = new BriefIterations(disk, feed, options.timing().tickMillis());
         // Commands travel in chunks. A leader accepts a chunk only as a whole, so it must fit into the leader's queue.
         int chunkBytesMax =
                 (int) Math.min(options.limits().pageBytesMax(), options.limits().pendingBytesMax());

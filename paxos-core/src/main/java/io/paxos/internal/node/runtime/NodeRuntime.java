@@ -46,7 +46,6 @@ import io.paxos.internal.node.work.NodeCore;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeLoad;
 import io.paxos.internal.node.work.NodeSeeds;
-import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.node.work.VolumeShare;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.DurableState;
@@ -124,7 +123,7 @@ public final class NodeRuntime {
         this.recovered = components.journal().recovered();
         this.node = components.name();
         NodeEnvironment environment = components.environment();
-        long tickMillis = NodeTicks.intervalMillis(settings.options().timing().heartbeatMillis());
+        long tickMillis = settings.options().timing().tickMillis();
         this.instruments = new NodeInstruments(
                 node, new NodeClock(), tickMillis, environment.limits().volumeUsage());
         this.limiter = new SubmissionLimiter(settings.submittedCommandsMax(), settings.submittedBytesMax());

@@ -28,7 +28,11 @@ public record NodeEnvironment(
 
     /** Returns the environment of a lone node. */
     public static NodeEnvironment alone(NodeId node) {
-        return unshared(node.toString(), true, "member", NodeTicks.ALL);
+        return alone(node, NodeTicks.BRIEF_BETWEEN);
+    }
+
+    public static NodeEnvironment alone(NodeId node, NodeTicks ticks) {
+        return unshared(node.toString(), true, "member", ticks);
     }
 
     /** Returns an environment in which the node has only its own limits, and no clock for commit times. */

@@ -14,10 +14,13 @@ public interface NodeTicks {
     /** Skips no tick. */
     NodeTicks ALL = new NodeTicks() {};
 
-    /** Returns the time between two ticks. */
-    static long intervalMillis(long heartbeatMillis) {
-        return Math.max(1, heartbeatMillis / 5);
-    }
+    /** Skips no tick, and lets the iterations between the ticks be brief. */
+    NodeTicks BRIEF_BETWEEN = new NodeTicks() {
+        @Override
+        public boolean allowsBriefIteration() {
+            return true;
+        }
+    };
 
     /**
      * Runs before the first iteration.
@@ -33,7 +36,7 @@ public interface NodeTicks {
     /** Reports that an input was queued. */
     default void onInput() {}
 
-    /** Returns whether the next tick is planned, but not due yet. The caller then skips {@link #beforeIteration}. */
+    /** Returns whether the next iteration may be brief. The caller then skips {@link #beforeIteration}. */
     default boolean allowsBriefIteration() {
         return false;
     }

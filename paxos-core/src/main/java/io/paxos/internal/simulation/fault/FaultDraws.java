@@ -87,6 +87,10 @@ public record FaultDraws(Set<FaultClass> possible, Set<FaultClass> certain) {
         return isOn(FaultClass.WITNESS, random.nextInt(8) == 0);
     }
 
+    public boolean drawLateTimers(SplittableRandom random) {
+        return isOn(FaultClass.LATE_TIMERS, random.nextBoolean());
+    }
+
     private void addIfOn(FaultClass fault, boolean drawnOn, Set<FaultClass> enabled) {
         if (isOn(fault, drawnOn)) {
             enabled.add(fault);

@@ -7,6 +7,7 @@ import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.internal.node.time.NodeTime;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeStart;
+import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.simulation.fault.LossBudget;
 import io.paxos.internal.simulation.host.SimulatedHost;
 import io.paxos.internal.simulation.world.SharedHardware;
@@ -471,8 +472,10 @@ public final class SimulatedNode {
     /** Returns the parts of a process that shares nothing. */
     public ProcessParts ownParts() {
         WallClocks clocks = cluster.wallClocks();
+        NodeTicks ticks = cluster.config().has(FaultClass.LATE_TIMERS) ? NodeTicks.BRIEF_BETWEEN : NodeTicks.ALL;
         return new ProcessParts(
-                NodeEnvironment.alone(id).with(clocks == null ? NodeTime.off() : NodeTime.alone(clocks.newClock(this))),
+                NodeEnvironment.alone(id, ticks)
+                        .with(clocks == null ? NodeTime.off() : NodeTime.alone(clocks.newClock(this))),
                 null,
                 (start, withStore) -> start.open(cluster.journalOptions(), withStore),
                 null);

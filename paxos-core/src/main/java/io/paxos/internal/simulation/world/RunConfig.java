@@ -6,7 +6,6 @@ import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.member.PreferredLeaders;
 import io.paxos.internal.node.driver.read.LogRetention;
 import io.paxos.internal.node.driver.state.SnapshotOptions;
-import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Timing;
@@ -173,6 +172,9 @@ public final class RunConfig {
         long tinyBytes = overrides.hosts() ? TINY_WITNESS_HOST_BYTES : TINY_WITNESS_BYTES;
         this.tinyWitnessBytes = has(FaultClass.WITNESS) && separateRandom.nextBoolean() ? tinyBytes : 0;
         this.exchangeLimits = overrides.exchange() ? DrawnLimits.draw(separateRandom) : ExchangeLimits.STANDARD;
+        if (!overrides.hosts() && draws.drawLateTimers(separateRandom)) {
+            faults.add(FaultClass.LATE_TIMERS);
+        }
     }
 
     public boolean hasTinyLimits() {
@@ -389,7 +391,7 @@ public final class RunConfig {
 
     /** Returns the interval between the iterations of an idle node, as in the runtime. */
     public long tickMicros() {
-        return NodeTicks.intervalMillis(driverOptions.timing().heartbeatMillis()) * 1_000;
+        return driverOptions.timing().tickMillis() * 1_000;
     }
 
     public long slowForceMicrosMax() {

@@ -15,12 +15,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class NodeCoreTest {
 
     /** The sequence number of the first command after the opening of the session. */
     private static final long FIRST = 2;
+
+    private static final DriverInput SLOT_INPUT = driver -> driver.submitForClients(List.of());
 
     private final SoleVoter node = new SoleVoter();
     private final List<CommandOutcome> answers = new ArrayList<>();
@@ -125,9 +128,36 @@ class NodeCoreTest {
                 .tickPort()
                 .setView(new HostView(new TreeMap<>(), false, crowded, List.of(), true, 60_000, null));
         node.iterate();
-        node.core.runIteration(node.nowMillis + 1, List.of(), true, () -> false);
-        assertTrue(node.core.wasBrief());
-        node.core.runIteration(node.nowMillis + 1_000, List.of(), true, () -> false);
-        assertFalse(node.core.wasBrief());
+        assertTrue(isBriefAfter(100, SLOT_INPUT));
+        assertFalse(isBriefAfter(1_000, SLOT_INPUT));
+    }
+
+    @Test
+    void busyLogHasOneFullIterationPerTick() throws IOException {
+        node.start();
+        node.iterate();
+
+        List<Integer> fullAtMillis = IntStream.rangeClosed(1, 30)
+                .filter(millis -> !isBriefAfter(1, SLOT_INPUT))
+                .boxed()
+                .toList();
+
+        assertEquals(List.of(10, 20, 30), fullAtMillis);
+    }
+
+    @Test
+    void iterationWithoutAnInputOrWithAnotherInputIsFull() throws IOException {
+        node.start();
+        node.iterate();
+
+        assertFalse(isBriefAfter(1));
+        assertFalse(isBriefAfter(1, SLOT_INPUT, lookUp(SoleVoter.SESSION, SoleVoter.BOOT)));
+        assertTrue(isBriefAfter(1, SLOT_INPUT));
+    }
+
+    private boolean isBriefAfter(long millis, DriverInput... inputs) {
+        node.nowMillis += millis;
+        node.core.runIteration(node.nowMillis, List.of(inputs), true, () -> false);
+        return node.core.wasBrief();
     }
 }
