@@ -9,7 +9,7 @@ import io.paxos.message.Message;
  * new JVM, they would also keep the compiler from the code of the slots.
  *
  * <p>Iterations are brief only between two ticks. So a duty is late by at most one tick, and time stays exact. A
- * crowded host plans its ticks itself. Elsewhere, a full iteration is due one tick interval after the last.
+ * crowded host plans its ticks itself. Elsewhere, an iteration begins as a full one once per tick interval.
  */
 final class BriefIterations {
     /** With more waiting bytes, the limits on the backlog must react at once. */
@@ -21,6 +21,9 @@ final class BriefIterations {
 
     /** From this time on, iterations are full. */
     private long fullFromMillis = Long.MIN_VALUE;
+
+    /** Other inputs must not postpone this time, because some duties run only at the start of a full iteration. */
+    private long nextTickMillis = Long.MIN_VALUE;
 
     private boolean isBrief;
     private boolean isSlotInput;
@@ -76,8 +79,11 @@ final class BriefIterations {
 
     /** @param isSteady whether the replica is ready, and no read waits for a slot */
     void afterFullIteration(boolean isSteady, boolean isHostCrowded, long nowMillis) {
-        long nextTickMillis = isHostCrowded ? Long.MAX_VALUE : nowMillis + tickMillis;
-        fullFromMillis = isSteady && keepsUp() ? nextTickMillis : Long.MIN_VALUE;
+        if (nowMillis >= nextTickMillis) {
+            nextTickMillis = nowMillis + tickMillis;
+        }
+        long briefUntilMillis = isHostCrowded ? Long.MAX_VALUE : nextTickMillis;
+        fullFromMillis = isSteady && keepsUp() ? briefUntilMillis : Long.MIN_VALUE;
     }
 
     private boolean keepsUp() {

@@ -229,7 +229,7 @@ public final class Driver {
 
     /** Ends an iteration. Returns false if it was brief, and therefore needs no new status. */
     public boolean endIteration() {
-        if (parts.brief.mayEnd()) {
+        if (parts.brief.mayEnd() && !duties.rivals().isAnyKnown()) {
             parts.commandFeeder.endIteration();
             return false;
         }

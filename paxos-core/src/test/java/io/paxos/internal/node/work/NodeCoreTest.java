@@ -6,10 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.node.apply.ReadFailure;
+import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
+import io.paxos.internal.node.driver.read.LogRead;
+import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.HostView;
+import io.paxos.message.Frame;
+import io.paxos.message.Message;
+import io.paxos.model.Ballot;
+import io.paxos.model.Command;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
+import io.paxos.model.SlotRange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,6 +166,96 @@ class NodeCoreTest {
         assertFalse(isBriefAfter(1));
         assertFalse(isBriefAfter(1, SLOT_INPUT, lookUp(SoleVoter.SESSION, SoleVoter.BOOT)));
         assertTrue(isBriefAfter(1, SLOT_INPUT));
+    }
+
+    /** Some duties precede the inputs. An iteration that only ends as a full one has skipped them. */
+    @Test
+    void otherInputsDoNotPostponeTheTick() throws IOException {
+        node.start();
+        node.iterate();
+
+        List<Integer> fullAtMillis = IntStream.rangeClosed(1, 20)
+                .filter(millis -> !isBriefAfter(1, millis % 9 == 0 ? driver -> {} : SLOT_INPUT))
+                .boxed()
+                .toList();
+
+        assertEquals(List.of(9, 10, 18, 20), fullAtMillis);
+    }
+
+    @Test
+    void iterationThatEndsAsAFullOneFiresTheTimers() throws IOException {
+        node.start();
+        node.iterate();
+        node.events.clear();
+
+        assertFalse(isBriefAfter(1));
+
+        assertTrue(node.events.contains(new Event.TimeIsNow(node.nowMillis)), node.events::toString);
+    }
+
+    @Test
+    void noticeOfTheCoreEndsABriefIteration() throws IOException {
+        node.start();
+        node.iterate();
+
+        assertFalse(isBriefAfter(1, driver -> {
+            driver.transferLeadership(null);
+            SLOT_INPUT.applyTo(driver);
+        }));
+    }
+
+    @Test
+    void largeBacklogEndsTheBriefIterations() throws IOException {
+        node.start();
+        node.iterate();
+
+        assertTrue(isBriefAfter(1, clientCommand(300_000)));
+        assertFalse(isBriefAfter(1, SLOT_INPUT));
+    }
+
+    @Test
+    void noIterationIsBriefWhileAReadWaits() throws IOException {
+        node.start();
+        var reader = new ReadTask.Reader() {
+            @Override
+            public void read() {}
+
+            @Override
+            public void answered(long slot, long ageMillis) {}
+
+            @Override
+            public void failed(ReadFailure failure) {}
+        };
+        node.iterate(driver -> driver.read(new ReadTask(ReadTask.Kind.AT_LEAST, 100, 0, 60_000, reader)));
+
+        assertFalse(isBriefAfter(1, SLOT_INPUT));
+    }
+
+    @Test
+    void noIterationIsBriefWhileAReaderOfTheLogWaits() throws IOException {
+        node.start();
+        long nextSlot = node.core.driver().replicaStatus().knownChosen() + 1;
+        node.iterate(driver -> driver.readLog(new LogRead(nextSlot, 60_000, 1_000, answer -> {})));
+
+        assertFalse(isBriefAfter(1, SLOT_INPUT));
+    }
+
+    @Test
+    void noCommandIsProposedAfterASlotMessageOfARival() throws IOException {
+        node.start();
+        node.iterate();
+        var rival = new MemberId(new NodeId(7), new Incarnation(7));
+        var notice = new Message.ChosenNotice(new Ballot(1, rival), new SlotRange(1, 1), 1);
+        var frame = new Frame(new FoundingId(70, 70), 0, rival, 1, notice);
+
+        isBriefAfter(1, driver -> driver.receive(frame), clientCommand(1));
+
+        assertEquals(0, node.core.driver().backlogBytes());
+    }
+
+    private static DriverInput clientCommand(int bytes) {
+        var command = new Command(Command.Kind.COMMAND, new SessionId(0, 77), 1, 2, 0, new byte[bytes]);
+        return driver -> driver.submitForClients(List.of(command));
     }
 
     private boolean isBriefAfter(long millis, DriverInput... inputs) {

@@ -9,6 +9,7 @@ import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.CapturedState;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.node.driver.EffectExecutor;
 import io.paxos.internal.node.driver.IdealLinkPorts;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
@@ -16,6 +17,7 @@ import io.paxos.internal.node.driver.member.PreferredLeaders;
 import io.paxos.internal.node.driver.read.LogRetention;
 import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.node.driver.state.SnapshotOptions;
+import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
@@ -55,6 +57,7 @@ public final class SoleVoter implements IdealLinkPorts, Application {
     final HeldWork held = new HeldWork();
     final List<DriverInput> reports = new ArrayList<>();
     final List<Message> sent = new ArrayList<>();
+    final List<Event> events = new ArrayList<>();
     Runnable onCapture = () -> {};
     long nowMillis;
 
@@ -171,6 +174,11 @@ public final class SoleVoter implements IdealLinkPorts, Application {
     @Override
     public int frameVersion(NodeId node) {
         return FrameCodec.VERSION_MAX;
+    }
+
+    @Override
+    public EffectExecutor.StepObserver stepObserver() {
+        return (member, event, effects) -> events.add(event);
     }
 
     @Override
