@@ -88,6 +88,26 @@ class ChosenNotifierTest {
     }
 
     @Test
+    void laterSlotDoesNotExtendTheWait() {
+        chooseSlotIn(QUEUEING_SLOT_MILLIS);
+        chooseSlotIn(QUEUEING_SLOT_MILLIS);
+
+        collect(leader.later(Timing.DEFAULT.heartbeatMillis() - QUEUEING_SLOT_MILLIS));
+
+        assertEquals(List.of(new SlotRange(6, 7)), announced);
+    }
+
+    @Test
+    void transferOfLeadershipEndsTheWait() {
+        chooseSlotIn(QUEUEING_SLOT_MILLIS);
+        collect(leader.hear(B, new Message.HeartbeatAck(ballot, 1, ballot, ballot, lastSlot - 1, true)));
+
+        collect(leader.step(new Event.TransferRequested(B.node())));
+
+        assertEquals(List.of(slot(6)), announced);
+    }
+
+    @Test
     void callerAtAFollowerEndsTheWait() {
         chooseSlotIn(QUEUEING_SLOT_MILLIS);
 

@@ -45,6 +45,7 @@ class ReadRunTest {
     private final List<String> asked = new ArrayList<>();
     private final KvConnection.Port port = EmbeddedKv.port(new ManualLog(), memory);
     private int executedReads;
+    private Runnable duringRead = () -> {};
 
     private final class ManualLog extends StubKvLog {
         private CompletableFuture<byte[]> enqueue(String description, Supplier<byte[]> work) {
@@ -72,6 +73,7 @@ class ReadRunTest {
                     (level.equals(ReadLevel.LOCAL) ? "local " : "run ") + run.count(),
                     () -> run.readAll(each -> {
                         executedReads++;
+                        duringRead.run();
                         return each.operation() == Operation.GET
                                 ? store.keyspace().get(each.argument(0))
                                 : store.execute(each);
@@ -261,6 +263,16 @@ class ReadRunTest {
         store.execute(KvCommand.of(Operation.DEL, "k".getBytes(ISO_8859_1)));
 
         assertEquals("L$-1\r\n", shortened(runNext()));
+    }
+
+    @Test
+    void aRunThatTimesOutDuringAReadKeepsNoResult() {
+        send("GET large\n");
+        duringRead = () -> assertEquals("-TRYAGAIN late\r\n", end(TIMEOUT));
+
+        var unused = inFlight.element().work.get();
+
+        duringRead = () -> {};
     }
 
     @Test
