@@ -13,8 +13,8 @@ public final class TestRuns {
             .without(FaultClass.LATE_TIMERS);
 
     /**
-     * All faults except membership changes, stores, local readers, witnesses and late timers. Most recorded seeds belong
-     * here.
+     * All faults except membership changes, stores, local readers, witnesses and late timers. Most recorded seeds
+     * belong here.
      */
     public static final SimulationOptions FIXED_MEMBERS =
             SimulationOptions.DEFAULT.withFaults(IN_MEMORY.without(FaultClass.MEMBERSHIP));
