@@ -6,23 +6,23 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the rate at which a future voter applies slots with the rate at which the log grows. */
-final class LagTrend {
+public final class LagTrend {
 
     /** The rates are measured over this time. The {@link CatchUpBrake} has then had its first effect. */
     static final long PERIOD_MILLIS = 10_000;
 
     /** @param lag the number of slots up to {@code knownChosen} that the node has not applied */
-    record LagSample(NodeId node, long lag, long knownChosen, long atMillis) {}
+    public record LagSample(NodeId node, long lag, long knownChosen, long atMillis) {}
 
     private @Nullable LagSample first;
     private String verdict = "";
 
-    void reset() {
+    public void reset() {
         first = null;
     }
 
     /** Returns a clause with both rates if the node has not gained in the last period, or else the empty string. */
-    String describe(LagSample now) {
+    public String describe(LagSample now) {
         if (first == null || !first.node.equals(now.node) || now.atMillis - first.atMillis > 2 * PERIOD_MILLIS) {
             first = now;
             verdict = "";

@@ -3,6 +3,7 @@ package io.paxos.internal.node.runtime.report;
 
 import io.paxos.internal.node.driver.DiskStatus;
 import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.member.LagTrend.LagSample;
 import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.node.driver.state.SnapshotStatus;
 import io.paxos.internal.node.runtime.request.CallbackExecutor;
@@ -38,6 +39,7 @@ public final class EventReporter {
     private final MembershipReporter membershipReporter;
     private final LeaderReporter leaderReporter;
     private final Set<NodeId> uncomparedPeers = new TreeSet<>();
+    private final LagWarning lagWarning = new LagWarning();
     private final AtomicLong skips = new AtomicLong();
     private long nowMillis;
     private long foundingLoggedMillis;
@@ -89,7 +91,20 @@ public final class EventReporter {
         checkDisk(status.disk());
         checkStalledSlot(replica, status.applied());
         checkSnapshotFetch(status.snapshots());
+        if (replica.role() == ReplicaStatus.Role.LEARNER
+                || replica.role() == ReplicaStatus.Role.FOLLOWER_WITHOUT_VOTE) {
+            checkLag(status);
+        }
         transfers.failIfOverdue(nowMillis);
+    }
+
+    private void checkLag(DriverStatus status) {
+        long chosen = status.replica().highestReported();
+        var sample = new LagSample(status.self().node(), chosen - status.applied(), chosen, nowMillis);
+        String warning = lagWarning.poll(sample, !status.snapshots().fetching().isNone());
+        if (warning != null) {
+            LOG.warn("{}: {}", node, warning);
+        }
     }
 
     private void checkSnapshotFetch(SnapshotStatus report) {
