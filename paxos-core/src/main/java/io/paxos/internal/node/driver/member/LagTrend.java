@@ -11,7 +11,7 @@ public final class LagTrend {
     /** The rates are measured over this time. The {@link CatchUpBrake} has then had its first effect. */
     static final long PERIOD_MILLIS = 10_000;
 
-    /** @param lag the number of slots up to {@code knownChosen} that the node has not applied */
+    /** A node's {@code lag} is the number of slots up to {@code knownChosen} that it has not applied. */
     public record LagSample(NodeId node, long lag, long knownChosen, long atMillis) {}
 
     private @Nullable LagSample first;
