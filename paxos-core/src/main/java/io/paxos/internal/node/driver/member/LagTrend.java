@@ -35,8 +35,9 @@ public final class LagTrend {
                     "it applies %,.1f slots per second, but needs more than %,.1f",
                     applied / seconds,
                     chosen / seconds);
-            boolean keepsUp = applied > chosen || chosen == 0;
-            verdict = keepsUp ? "" : ", and cannot keep up: " + rates + ". Lower the load, or use a faster machine";
+            // A node that applies nothing is not slow. It waits for a snapshot, or its state machine hangs.
+            boolean isTooSlow = applied > 0 && applied <= chosen;
+            verdict = isTooSlow ? ", and cannot keep up: " + rates + ". Lower the load, or use a faster machine" : "";
             first = now;
         }
         return verdict;

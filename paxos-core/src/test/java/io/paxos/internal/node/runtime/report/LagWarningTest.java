@@ -41,12 +41,17 @@ class LagWarningTest {
     }
 
     @Test
+    void memberThatWaitsForItsSnapshotIsSilent() {
+        assertEquals(List.of(), warningsOf(second -> 5_000 + 100 * second, false));
+    }
+
+    @Test
     void smallLagIsNormal() {
         assertEquals(List.of(), warningsOf(second -> LagWarning.LAG_SLOTS_MIN - 1, false));
     }
 
     @Test
     void memberThatFetchesASnapshotIsSilent() {
-        assertEquals(List.of(), warningsOf(second -> 1_000 + 100 * second, true));
+        assertEquals(List.of(), warningsOf(second -> 1_000 + 40 * second, true));
     }
 }
