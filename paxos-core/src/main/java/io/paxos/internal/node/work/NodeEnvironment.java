@@ -28,7 +28,7 @@ public record NodeEnvironment(
 
     /** Returns the environment of a lone node. */
     public static NodeEnvironment alone(NodeId node) {
-        return alone(node, NodeTicks.BRIEF_BETWEEN);
+        return alone(node, NodeTicks.ALL_WITH_BRIEF_ITERATIONS);
     }
 
     public static NodeEnvironment alone(NodeId node, NodeTicks ticks) {

@@ -15,7 +15,7 @@ public interface NodeTicks {
     NodeTicks ALL = new NodeTicks() {};
 
     /** Skips no tick, and lets the iterations between the ticks be brief. */
-    NodeTicks BRIEF_BETWEEN = new NodeTicks() {
+    NodeTicks ALL_WITH_BRIEF_ITERATIONS = new NodeTicks() {
         @Override
         public boolean allowsBriefIteration() {
             return true;

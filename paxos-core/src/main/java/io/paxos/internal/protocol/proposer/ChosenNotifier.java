@@ -30,7 +30,7 @@ final class ChosenNotifier {
 
     private final Timing timing;
     private SlotSet unannounced = new SlotSet();
-    private int slots;
+    private int unannouncedCount;
     private long oldestChosenMillis;
 
     ChosenNotifier(Timing timing) {
@@ -39,14 +39,14 @@ final class ChosenNotifier {
 
     /** Adds a slot to the next announcement. */
     void chosen(long slot, long nowMillis) {
-        if (slots++ == 0) {
+        if (unannouncedCount++ == 0) {
             oldestChosenMillis = nowMillis;
         }
         unannounced.add(new SlotRange(slot, slot));
     }
 
     boolean isEmpty() {
-        return slots == 0;
+        return unannouncedCount == 0;
     }
 
     /** Returns whether the notice has waited long enough for the next accept. */
@@ -60,7 +60,8 @@ final class ChosenNotifier {
      * @param alpha the followers may refuse votes if they have missed more than this many chosen slots
      */
     boolean hasCollectedEnough(int alpha, long nowMillis) {
-        return slots >= Math.min(COLLECTED_SLOTS, alpha) || nowMillis - oldestChosenMillis >= timing.heartbeatMillis();
+        return unannouncedCount >= Math.min(COLLECTED_SLOTS, alpha)
+                || nowMillis - oldestChosenMillis >= timing.heartbeatMillis();
     }
 
     /** Announces all collected slots, with one notice per consecutive range. */
@@ -76,6 +77,6 @@ final class ChosenNotifier {
 
     void clear() {
         unannounced = new SlotSet();
-        slots = 0;
+        unannouncedCount = 0;
     }
 }

@@ -472,7 +472,8 @@ public final class SimulatedNode {
     /** Returns the parts of a process that shares nothing. */
     public ProcessParts ownParts() {
         WallClocks clocks = cluster.wallClocks();
-        NodeTicks ticks = cluster.config().has(FaultClass.LATE_TIMERS) ? NodeTicks.BRIEF_BETWEEN : NodeTicks.ALL;
+        NodeTicks ticks =
+                cluster.config().has(FaultClass.LATE_TIMERS) ? NodeTicks.ALL_WITH_BRIEF_ITERATIONS : NodeTicks.ALL;
         return new ProcessParts(
                 NodeEnvironment.alone(id, ticks)
                         .with(clocks == null ? NodeTime.off() : NodeTime.alone(clocks.newClock(this))),

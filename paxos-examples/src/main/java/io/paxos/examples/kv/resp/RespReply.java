@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes replies, in RESP2 unless stated otherwise. The caller owns the returned arrays. */
@@ -16,7 +15,6 @@ public final class RespReply {
 
     private static final int ERROR_CHARACTERS_MAX = 512;
     private static final int CR_LF = ('\r' << Byte.SIZE) | '\n';
-    private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f]");
     private static final byte[] RESP3_NULL = ascii("_\r\n");
 
     private RespReply() {}
@@ -195,8 +193,13 @@ public final class RespReply {
      * early, and the client would read the remainder as the next reply.
      */
     private static byte[] line(char type, String text) {
-        String shortened = text.substring(0, Math.min(text.length(), ERROR_CHARACTERS_MAX));
-        return (type + CONTROL.matcher(shortened).replaceAll(" ") + "\r\n").getBytes(StandardCharsets.UTF_8);
+        StringBuilder line = new StringBuilder(text.length() + 3).append(type);
+        int end = Math.min(text.length(), ERROR_CHARACTERS_MAX);
+        for (int i = 0; i < end; i++) {
+            char c = text.charAt(i);
+            line.append(c < ' ' ? ' ' : c);
+        }
+        return line.append("\r\n").toString().getBytes(StandardCharsets.UTF_8);
     }
 
     private static byte[] ascii(String text) {
