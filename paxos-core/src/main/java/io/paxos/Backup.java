@@ -134,6 +134,9 @@ public final class Backup {
      * plain snapshot, for a backup without a date, and for a directory without commit time. From an age of one hour,
      * all members of the new cluster need release 0.5 or later.
      *
+     * <p>The directory of a witness cannot be the source. If the source has its store on a separate volume, that volume
+     * must be mounted.
+     *
      * @param source a backup file, or the directory of a stopped node
      * @param newDirectory a missing or empty directory
      * @param cluster the name of the new cluster

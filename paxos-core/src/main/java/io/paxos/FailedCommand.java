@@ -32,6 +32,8 @@ public final class FailedCommand {
         /**
          * Like {@link #WAIT}, and the node skips the command itself unless that needs force. It does so at most ten
          * times in a minute, because each skip rebuilds the state. One such member skips for all that wait.
+         *
+         * <p>The alert {@code PaxosCommandSkipped} and the logger {@code io.paxos.audit} report every skip.
          */
         SKIP
     }

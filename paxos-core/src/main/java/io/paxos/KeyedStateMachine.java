@@ -14,6 +14,9 @@ import java.util.List;
  *
  * <p>A split needs {@link #snapshot} and {@link #restore}. It can capture the state while an earlier capture is still
  * being written. An exception from {@link #snapshot} cancels the split.
+ *
+ * <p>A command without keys, such as a count, concerns its whole group. It waits while that group is being split. If
+ * you read the state directly with {@link PaxosNode#read}, first call {@link HostedGroup#requireKeys} inside that read.
  */
 public interface KeyedStateMachine extends StateMachine {
 

@@ -118,6 +118,9 @@ public interface LogReader {
      * <p>A hold belongs to one node, and survives its restarts. {@code PaxosClient} sets it on all nodes that it
      * reaches. A node has at most 1,024 holds. It drops a hold that exceeds {@link NodeBuilder#logRetainedBytesMax}.
      *
+     * <p>A hold does not help a replica that is new or catches up from a snapshot. That replica lacks the earlier
+     * entries.
+     *
      * @param name 1 to 64 ASCII letters, digits, dots, hyphens and underscores
      * @return completes when the hold is durable on at least one node. A trimmed position, or one beyond the end, fails
      *     as in {@link #read} and changes nothing

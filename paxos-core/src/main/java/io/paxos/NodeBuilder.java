@@ -268,6 +268,10 @@ public final class NodeBuilder {
     /**
      * Sets the directory for log and snapshots. Each member needs its own, on a disk that honours fsync. The path must
      * not be empty. Unless it exists, it must not contain shell syntax such as {@code ~} or {@code $HOME}.
+     *
+     * <p>The directory of a node with a {@link DiskStateMachine} contains {@code store}, which may be a separate
+     * volume. The node then refuses to start unless that volume is mounted. During a backup, both volumes need space
+     * for another copy of the state.
      */
     public NodeBuilder directory(Path directory) {
         this.directory = directory;
@@ -287,6 +291,9 @@ public final class NodeBuilder {
     /**
      * Sets whether the node formats a directory that is missing or has no journal. Default: false, so that a member
      * with a lost or unmounted disk does not start empty by accident. See {@link PaxosNode#format}.
+     *
+     * <p>Turn this off after the first start. That matters most for a cluster that began with one node. After the loss
+     * of its disk, that node would found a second cluster.
      */
     public NodeBuilder formatIfEmpty(boolean formatIfEmpty) {
         this.formatIfEmpty = formatIfEmpty;
@@ -480,6 +487,22 @@ public final class NodeBuilder {
      * <p>It keeps the log that any full voter lacks. At {@link #logRetainedBytesMax}, or if its disk runs short, the
      * cluster refuses commands until that voter has caught up or is removed. See {@code docs/one-log/regions.md}. With
      * a small heap, lower {@link #inboxBytesMax} and {@link #journalBacklogBytesMax} to an eighth of it.
+     *
+     * <p>A <em>full voter</em> is a voter that has the state. Every quorum must contain one. The witness keeps the log
+     * while one of two full voters is down, or two of four. It needs the cluster's name and timeouts, but not
+     * {@link #leasedReads}. It sees all commands. It cannot be the source of a backup or a restore.
+     *
+     * <p>A witness cannot tell which state is right. So if two full voters diverge, neither stops. If a full voter is
+     * lost during a membership change, remove it with {@link MembershipChange#force}.
+     * <table>
+     *   <caption>What the health reports about a witness</caption>
+     *   <tr><th>Text</th><th>Meaning</th></tr>
+     *   <tr><td>{@code nears the limit}</td><td>The witness has reached 80% of its limit</td></tr>
+     *   <tr><td>{@code is full}</td><td>Writes fail as under overload. The nodes stay ready, because reads
+     *     work</td></tr>
+     *   <tr><td>{@code lacks log}</td><td>The witness has {@linkplain #witnessDropsLog deleted old slots}. If the
+     *     running full voter is lost now, acknowledged writes are lost</td></tr>
+     * </table>
      */
     public NodeBuilder witness(boolean isWitness) {
         this.witness = isWitness;
@@ -520,6 +543,10 @@ public final class NodeBuilder {
      * timeout. That timeout should be at least six round trips. Default: none. See {@code docs/one-log/regions.md}.
      *
      * <p>It needs {@link #leasedReads} on every member, and has the same assumptions about clocks.
+     *
+     * <p>A read waits about one round trip for the commands in flight. {@link KeyedStateMachine#dependsOnlyOnKeys}
+     * avoids the wait for unrelated commands. A reader that confirms writes too slowly loses its lease for a while. It
+     * then reads linearizably, and its metric {@code reader_lease} is 0.
      *
      * @param nodes each node only checks whether it is listed, so the lists may differ
      */
@@ -639,6 +666,10 @@ public final class NodeBuilder {
      * needs no copy of the state. That default is at most an eighth of the volume, and a host's replicas divide it.
      *
      * <p>The size includes the journal's headers. If the volume is nearly full, the node keeps less and logs a warning.
+     *
+     * <p>A volume is nearly full below its reserve of free space. The node then deletes the log that this setting and
+     * {@link #logRetainedAge} keep, unless it runs {@link StateMachine#NONE}. Below half of the reserve, it also drops
+     * holds. When you size the volume, count the events, and 200 to 400 bytes of headers per slot.
      */
     public NodeBuilder logRetainedBytes(long bytes) {
         this.logRetainedBytes = bytes;

@@ -66,6 +66,9 @@ public sealed interface Outcome {
     /**
      * The command took effect, but its result is no longer stored.
      *
+     * <p>The cluster stores a result until its sender has received it. It stores up to 16,384 results or 4 MiB per
+     * session, and 32 MiB per log. Beyond that, it drops the oldest results.
+     *
      * @param position the place in the log, if it is still known
      */
     record DoneResultGone(Optional<Position> position) implements Outcome {}

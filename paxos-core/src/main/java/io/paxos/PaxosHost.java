@@ -323,6 +323,10 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * <p>The moving keys pause until a majority has copied the state. The other keys continue. The state machine
      * must be a {@link KeyedStateMachine}, and all hosts and clients need this version of the library.
      *
+     * <p>A split is cancelled if too few copies can succeed. It is also cancelled if an operator moves, stops or
+     * replaces the group's replicas, as adding a host may do. A split is refused while the group moves or one of its
+     * hosts is down.
+     *
      * @param timeout bounds each wait. The split continues after a timeout or a crash
      * @return the number of the new group
      * @throws IllegalArgumentException if the split is impossible. Nothing has changed then
@@ -341,6 +345,9 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     /**
      * Halves the largest ranges, one after another, until this many groups own hash slots. Blocks, and fails like
      * {@link #splitGroup(int, Duration)}. The cluster continues the series after a timeout or a crash.
+     *
+     * <p>The series waits while a group moves or one of its hosts is down. It ends after a failed copy, after six
+     * interrupted attempts, or with {@link #cancelSplit}.
      *
      * @return the numbers of the new groups
      */
@@ -407,6 +414,9 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     /**
      * Calls {@link #restoreGroup} for each stopped group, as {@code group restore all} does. Running groups stay as
      * they are, so a second call continues the first. See {@link HostBuilder#restoring}.
+     *
+     * <p>The new cluster repeats the splits of the old one. So if the groups can split, it refuses the directory of a
+     * host whose placement is unreadable.
      *
      * @param source a directory of {@link #backup}s, or the directory of a host
      * @return the reports by group
@@ -480,6 +490,9 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * Writes a backup of <b>all</b> groups at one commit time, wherever their replicas run. Call it on one host. No
      * write waits for it. A cluster that is restored from it has each transaction whole or not at all, and each message
      * once. It needs {@link HostBuilder#commitTime}, and blocks until the files are durable.
+     *
+     * <p>The backup leaves out a group that still waits for its first start, such as the child of an open split. If
+     * another host fails meanwhile, the backup begins again, at most twice.
      *
      * @param directory a missing or empty directory outside the host's own
      * @throws IOException if three attempts have failed. The directory is then empty

@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #awaitEnd()} to prevent that.
  *
  * <p>Callbacks of its futures may block. See {@link NodeBuilder#completionExecutor}.
+ *
+ * <p>The JDK Flight Recorder gets the events {@code paxos.Force}, {@code paxos.Election}, {@code paxos.Snapshot} and
+ * {@code paxos.ApplyStall}.
  */
 public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseable {
 
@@ -323,6 +326,8 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * <p>This is no lock: a paused leader can run its task after another has begun. See
      * {@link Leadership#fencingToken()}.
      *
+     * <p>Catch exceptions in a scheduled job, because the scheduler otherwise ends the job without a message.
+     *
      * @return an action that stops and removes the task, without waiting for it
      */
     public Runnable whileLeading(LeaderTask task) {
@@ -430,6 +435,8 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * Like {@link #skipCommand}, but refused only if a voter is known to have applied the command, or runs without
      * having failed. <b>This can remove an acknowledged command, or make a transaction {@code Broken}.</b> A member
      * that has applied the command stops as diverged when it learns of the skip.
+     *
+     * <p>Every running voter must have reached the command. If a voter does not catch up, stop it.
      */
     public CompletableFuture<@Nullable Void> forceSkipCommand(Position position, String checksum) {
         return CommandSkips.skip(local, position, checksum, true);
@@ -457,6 +464,10 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     /**
      * Changes the members or quorums while the cluster serves commands. Any member accepts the request. Start new nodes
      * with {@link NodeBuilder#join} first. Keep old nodes running until the outcome is {@link MembershipOutcome.Done}.
+     *
+     * <p>A new member first fetches the state. Its {@link NodeStatus#snapshotProgress()} shows how far it is. The
+     * transfer slows down while the sender or the receiver writes its log slowly. If the new member cannot keep up, the
+     * cluster may slow its writes. If this node stops meanwhile, submit the same change through another member.
      *
      * @param timeout 1 ms to 1 day. It includes the time in which new voters catch up
      * @return a future that never fails. It completes on the {@link NodeBuilder#completionExecutor}

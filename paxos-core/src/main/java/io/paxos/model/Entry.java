@@ -15,6 +15,9 @@ import java.util.List;
  * <p>The state machine sees agreed time advance only with commands. A query can therefore show a lease that has
  * expired in the meantime. Use a command for any decision that depends on expiry.
  *
+ * <p>Agreed time stops while there is no leader, and can fall behind when the leader changes. It loses under a second
+ * in a planned transfer, and up to a minute after a crash or a full restart. Idle groups can lose more.
+ *
  * @param position the place in the log. Positions are unique and ordered, so they can serve as fencing tokens. See
  *     {@link #position()} for the command of a transaction
  * @param agreedTimeMillis the leader's timestamp in milliseconds. It is the same on every replica. It never decreases,

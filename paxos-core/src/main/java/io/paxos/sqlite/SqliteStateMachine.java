@@ -56,6 +56,16 @@ import org.slf4j.LoggerFactory;
  * each commit. A write in that moment stops the node, and marks the store as unusable. So does a row that differs from
  * the digest at a start or in a copy.
  *
+ * <p><b>The database</b> is in {@code store/current} within the node's directory. The node's own process may read it
+ * through JDBC, but must never open the file directly, for example with {@code Files.copy}. On Linux, closing the file
+ * would remove SQLite's locks. All SQLite databases of the process put their temporary files on the disk that holds
+ * {@code store}. A modular application needs {@code requires java.sql}.
+ *
+ * <p><b>Determinism.</b> If SQLite generates the ids of a table, do not let clients choose ids too. A client could
+ * choose the largest possible id, after which SQLite generates ids at random. In a command, the date modifiers
+ * {@code subsec}, {@code localtime} and {@code utc} cause an error of the data. Only a query may read the clock. An
+ * outdated full-text index is an error of the data too.
+ *
  * @param <C> commands
  * @param <R> results of commands
  * @param <Q> queries

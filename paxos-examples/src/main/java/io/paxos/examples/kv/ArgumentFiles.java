@@ -20,6 +20,9 @@ import java.util.Set;
  *
  * <p>If there is no such file, the argument stays as it is, because a value such as a lock's name may begin with
  * {@code @}. The argument {@code @@x} always means {@code @x}.
+ *
+ * <p>Spaces, comments, quotes and a backslash at the end of a line work as in the shell, but nothing is expanded.
+ * Inside quotes, a backslash escapes a quote or another backslash.
  */
 final class ArgumentFiles {
     /** The paragraph for {@code --help}. */

@@ -27,6 +27,17 @@ import org.slf4j.LoggerFactory;
 /**
  * The users of a running server. If a changed file is unusable, the old users stay in force. One thread at a time
  * calls {@link #reload}. Any thread may call the other methods.
+ *
+ * <p>To introduce users in a running cluster:
+ * <ol>
+ *   <li>Restart the servers one by one, with a file that also has the line {@code default admin none}. That line admits
+ *     clients without a login.
+ *   <li>Give each application its login. Its {@code ONCE} numbers begin again at 1.
+ *   <li>Remove that line.
+ * </ol>
+ *
+ * <p>To change a password without downtime, run {@code user add} without {@code --users}. Append the printed hash to
+ * the user's line, and remove the old hash when all clients have the new password.
  */
 public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus {
 

@@ -92,6 +92,10 @@ public final class NettyTransportBuilder {
      * <p>If DNS names can get new IP addresses, lower the Java security properties {@code networkaddress.cache.ttl} and
      * {@code networkaddress.cache.negative.ttl}.
      *
+     * <p>To change the address of a node, stop it. If it moves to another machine, move its whole directory too. Put
+     * the new address into the node's own list, and start the node. It announces the address to the other members. If
+     * all nodes move at once, update the list on every node.
+     *
      * @throws IllegalArgumentException if an entry is malformed, or a node or an address appears twice
      */
     public NettyTransportBuilder peers(String list) {
@@ -104,6 +108,31 @@ public final class NettyTransportBuilder {
      *
      * <p>The certificate must allow {@code serverAuth} and {@code clientAuth}. A subject alternative name must identify
      * the node: the URI {@code paxos://CLUSTER/NODE}, or else the node's host in the peer list.
+     *
+     * <p>Wildcards and common names do not count. If the certificates have no such URI, add a new node to every peer
+     * list before you start it. Any process that connects to the port sees the node's certificate.
+     *
+     * <p><b>To replace the CA,</b> follow these steps. After each step, wait until every node has logged the reload and
+     * is healthy. A node keeps trusting a CA in its CA file even after that CA has expired.
+     * <ol>
+     *   <li>Append the new CA to every CA file.
+     *   <li>Replace every node's certificate and key.
+     *   <li>Remove the old CA from every CA file.
+     *   <li>If a key was stolen, also restart each node, because open connections stay open.
+     * </ol>
+     * <table>
+     *   <caption>Messages about TLS</caption>
+     *   <tr><th>Message</th><th>Remedy</th></tr>
+     *   <tr><td>{@code n1.crt and n1.key do not belong together}</td><td>Install the matching key</td></tr>
+     *   <tr><td>{@code TLS with n2 will fail after the next restart}</td><td>Restart no node until you have renewed the
+     *     certificate, or added the missing CA to every CA file</td></tr>
+     *   <tr><td>{@code it claims to be n2, but its certificate names n3}</td><td>Give n2 its own certificate, and check
+     *     the cluster name in it</td></tr>
+     *   <tr><td>{@code the certificate is not signed by a trusted CA}</td><td>Add the CA to the CA file, or add the
+     *     intermediate CAs to the certificate</td></tr>
+     *   <tr><td>{@code Received fatal alert}</td><td>The other node has refused this node's certificate. Its log has
+     *     the reason</td></tr>
+     * </table>
      *
      * @param certificate the node's certificate and those of any intermediate CAs, in any order
      * @param privateKey the node's unencrypted private key, in PKCS #8, PKCS #1 or SEC 1

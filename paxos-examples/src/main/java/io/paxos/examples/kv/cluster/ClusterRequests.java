@@ -30,7 +30,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the requests of one connection to the groups of their keys. The connection's event loop owns it. */
+/**
+ * Passes the requests of one connection to the groups of their keys. The connection's event loop owns it.
+ *
+ * <p>While a transaction has locked a key, later reads of a pipeline can overtake a read of that key.
+ */
 public final class ClusterRequests {
 
     private static final String CROSS_SLOT_ERROR = "CROSSSLOT Keys in request don't hash to the same slot";

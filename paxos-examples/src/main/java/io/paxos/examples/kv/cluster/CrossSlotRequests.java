@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Groups and transactions run independently of each other. So only requests of one hash slot are in flight together,
  * and all of them take the same way. After a write with an unknown outcome, any later request could overtake it. The
  * connection then refuses its waiting requests, and closes.
+ *
+ * <p>A lock delays only the requests for its hash slots. The exception is a write that is already in flight when the
+ * first lock appears after a minute without locks.
  */
 final class CrossSlotRequests {
 
