@@ -2,9 +2,11 @@
 package io.paxos.internal.facade;
 
 import io.paxos.CommandToken;
+import io.paxos.MembershipOutcome;
 import io.paxos.Outcome;
 import io.paxos.ReplicatedLog;
 import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.driver.command.NodeOutcomes;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,6 +45,11 @@ public final class PublicOutcomes {
         }
         return new Outcome.Unknown(
                 Optional.empty(), Objects.requireNonNullElse(text, ((CommandOutcome.Failed) outcome).reason()));
+    }
+
+    /** Returns whether the node has applied its own removal, and so can never learn the outcome. */
+    public static boolean isFromRemovedNode(MembershipOutcome.Unknown outcome) {
+        return outcome.detail().equals(NodeOutcomes.NODE_REMOVED);
     }
 
     /** Implements {@link ReplicatedLog#submitAndWait}. For an interrupted caller, the outcome is unknown. */

@@ -6,6 +6,7 @@ import io.paxos.MembershipOutcome;
 import io.paxos.MembershipStatus;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.Collections;
@@ -70,7 +71,8 @@ public final class MemberService {
             return CompletableFuture.completedFuture(MemberReply.NOT_A_MEMBER);
         }
         // A removed node can still report the outcome of an earlier change, such as its own removal.
-        if (isRemoved() && change.baseVersion() >= node.status().membership().version()) {
+        if (node.status().role() == NodeStatus.Role.REMOVED
+                && change.baseVersion() >= node.status().membership().version()) {
             return CompletableFuture.completedFuture(MemberReply.REMOVED);
         }
         // Each attempt must first receive answers from the new voters. With a very short timeout, all would fail.
@@ -94,14 +96,14 @@ public final class MemberService {
                     new MemberReply(MemberReply.Kind.REFUSED, "ERR " + refused.reason() + " " + refused.detail()));
         }
         MembershipOutcome.Unknown unknown = (MembershipOutcome.Unknown) outcome;
+        // The role does not decide this. A node that has yet to apply its removal can still report the outcome.
+        String reason = PublicOutcomes.isFromRemovedNode(unknown)
+                ? "NODE_REMOVED"
+                : unknown.reason().name();
         return CompletableFuture.completedFuture(new MemberReply(
                 MemberReply.Kind.OPEN,
-                "UNKNOWN " + (isRemoved() ? "NODE_REMOVED" : unknown.reason()) + " " + unknown.detail()
-                        + " (repeat with BASE " + unknown.change().baseVersion() + ")"));
-    }
-
-    private boolean isRemoved() {
-        return node.status().role() == NodeStatus.Role.REMOVED;
+                "UNKNOWN " + reason + " " + unknown.detail() + " (repeat with BASE "
+                        + unknown.change().baseVersion() + ")"));
     }
 
     private static boolean hasCompleted(MembershipStatus membership, long version) {
