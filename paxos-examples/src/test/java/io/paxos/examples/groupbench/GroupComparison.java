@@ -10,7 +10,7 @@ import java.util.List;
 import picocli.CommandLine;
 
 /**
- * Runs {@link BusyRounds}, {@link IdleRounds}, {@link DormantRounds} or {@link LogRounds} for this library, and
+ * Runs {@link BusyRounds}, {@link IdleRounds}, {@link DormantRounds}, {@link FoundingRounds} or {@link LogRounds} for this library, and
  * optionally for a second system. {@link PeerRounds} runs six systems. Each has three server processes and one client
  * process on 127.0.0.1. It needs Linux. Without arguments, it lists its options.
  */
@@ -35,6 +35,8 @@ public final class GroupComparison {
             new BusyRounds(options).run(testbeds);
         } else if (options.isDormant()) {
             new DormantRounds(options).run(testbeds.get(0));
+        } else if (options.activity == GroupComparisonOptions.GroupActivity.FOUNDING) {
+            new FoundingRounds(options).run(testbeds);
         } else if (options.comparesPeers()) {
             new PeerRounds(options).run(testbeds);
         } else if (options.isLog()) {

@@ -18,13 +18,14 @@ final class GroupComparisonOptions {
         BUSY,
         IDLE,
         DORMANT,
+        FOUNDING,
         LOG,
         PEERS
     }
 
     @Parameters(
             index = "0",
-            paramLabel = "busy|idle|dormant|log|peers",
+            paramLabel = "busy|idle|dormant|founding|log|peers",
             description = "The state of the groups, or one log.")
     GroupActivity activity;
 
