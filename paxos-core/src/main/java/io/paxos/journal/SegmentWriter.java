@@ -43,9 +43,6 @@ final class SegmentWriter implements Closeable {
     /** The bytes from {@link #bufferFileOffset} on, while no buffer is borrowed. */
     private List<byte[]> held = new ArrayList<>();
 
-    /** The bytes before {@link #held}, if the writer was idle. */
-    private @Nullable CompressedBlock compressed;
-
     private int heldBytes;
     private @Nullable WriteBuffer memory;
     private ByteBuffer buffer;
@@ -155,14 +152,6 @@ final class SegmentWriter implements Closeable {
         headerEncoder = NO_ENCODER;
     }
 
-    /** Saves memory until the next flush, if the writer holds only its last block. */
-    void compressLastBlock() {
-        if (compressed == null && held.size() == 1 && heldBytes < blockBytes) {
-            compressed = new CompressedBlock(held.get(0));
-            held = new ArrayList<>();
-        }
-    }
-
     private void returnBuffer(byte[] lastBlock) {
         hold(lastBlock);
         Objects.requireNonNull(pool).giveBack(Objects.requireNonNull(memory));
@@ -172,10 +161,6 @@ final class SegmentWriter implements Closeable {
     private void borrowBuffer() {
         memory = Objects.requireNonNull(pool).borrow();
         use(memory.bytes().clear());
-        if (compressed != null) {
-            compressed.copyTo(buffer);
-            compressed = null;
-        }
         held.forEach(buffer::put);
         held = new ArrayList<>();
         heldBytes = 0;

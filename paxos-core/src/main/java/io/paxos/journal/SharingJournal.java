@@ -146,10 +146,6 @@ final class SharingJournal implements Journal {
         withLock(() -> {
             forceStaged();
             own.markIdle();
-            SegmentWriter writer = own.appender().writer();
-            if (writer != null) {
-                writer.compressLastBlock();
-            }
         });
     }
 
