@@ -98,7 +98,7 @@ final class JournalDirectory implements Closeable {
                 storage.delete(FAILED_COMMANDS);
             }
             JournalDirectory directory = new JournalDirectory(storage, lock, fresh);
-            directory.removeLeftovers();
+            directory.removeLeftovers(files);
             directory.writeIdentity(directory.identity);
         }
     }
@@ -113,7 +113,7 @@ final class JournalDirectory implements Closeable {
         Closeable lock = lock(storage);
         boolean opened = false;
         try {
-            requireFormatted(storage);
+            List<String> files = requireFormatted(storage);
             Identity identity = readIdentity(storage);
             if (!identity.cluster().equals(cluster) || !identity.self().node().equals(node)) {
                 throw new JournalException(
@@ -124,7 +124,7 @@ final class JournalDirectory implements Closeable {
                                 + "; correct the directory, the node id or the cluster name");
             }
             JournalDirectory directory = new JournalDirectory(storage, lock, identity);
-            directory.removeLeftovers();
+            directory.removeLeftovers(files);
             opened = true;
             return directory;
         } finally {
@@ -173,12 +173,16 @@ final class JournalDirectory implements Closeable {
         return storage.isLocked(LOCK);
     }
 
-    private static void requireFormatted(Storage storage) throws IOException {
-        if (!isFormatted(storage)) {
+    /** Returns the names of the files. */
+    private static List<String> requireFormatted(Storage storage) throws IOException {
+        List<String> files = storage.list();
+        RestoreDirectory.requireNoMarker(storage, files);
+        if (!files.contains(IDENTITY)) {
             throw new JournalException(
                     JournalException.Kind.NOT_FORMATTED,
                     "journal directory " + storage + ": holds no " + IDENTITY + " file, so it is not formatted");
         }
+        return files;
     }
 
     static Identity readIdentity(Storage storage) throws IOException {
@@ -189,8 +193,8 @@ final class JournalDirectory implements Closeable {
         }
     }
 
-    private void removeLeftovers() throws IOException {
-        for (String file : storage.list()) {
+    private void removeLeftovers(List<String> files) throws IOException {
+        for (String file : files) {
             String name =
                     file.endsWith(TEMPORARY_SUFFIX) ? file.substring(0, file.length() - TEMPORARY_SUFFIX.length()) : "";
             if (name.equals(IDENTITY) || SegmentHeader.sequenceOf(name) > 0) {

@@ -81,7 +81,8 @@ public final class SnapshotStore {
     static SnapshotStore open(Storage storage, long forceEveryBytes) throws SnapshotException {
         SnapshotStore store = new SnapshotStore(storage, forceEveryBytes);
         boolean isEmpty = true;
-        for (String name : store.list()) {
+        List<String> names = store.list();
+        for (String name : names) {
             long slot = SnapshotFileNames.slotOf(name);
             if (SnapshotFileNames.isTemporary(name)) {
                 store.deleteLeftover(name);
@@ -90,7 +91,9 @@ public final class SnapshotStore {
                 store.registerUnverified(name, slot);
             }
         }
-        store.parts.deleteExcept(store.partial());
+        if (names.stream().anyMatch(SnapshotFileNames::isPart)) {
+            store.parts.deleteExcept(store.partial());
+        }
         if (!isEmpty) {
             // The last process may have crashed right after it renamed a snapshot. Make that rename durable before the
             // node trims the log that the snapshot replaces.

@@ -12,6 +12,7 @@ import io.paxos.model.NodeId;
 import io.paxos.storage.windows.WindowsVolume;
 import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +36,9 @@ class RestartCostTest {
     /** Each of the three starts takes the first dormant replica with it. */
     private static final Bound STARTS = new Bound(WHAT, "started replicas", 3, LOOK);
 
+    private static final Bound FOUNDING_CALLS = new Bound(
+            "founding of groups", "file calls per replica", 150, "ReplicaDirectories and JournalDirectory.open");
+
     private static final Pattern SHARED = Pattern.compile(".*\\\\(groups|dormant[^\\\\]*)");
 
     private final Queue<String> calls = new ConcurrentLinkedQueue<>();
@@ -53,6 +57,25 @@ class RestartCostTest {
                         "all are dormant", () -> Internals.dormantGroupsOf(host).size() == GROUPS);
             }
             Costs.of(3, costs -> measureStart(directory, costs));
+        }
+    }
+
+    @Test
+    void foundingMakesFewFileCallsPerReplica() {
+        Costs.of(2, this::measureFounding);
+    }
+
+    private void measureFounding(Costs costs) {
+        calls.clear();
+        try (WindowsVolume volume = new WindowsVolume();
+                PaxosHost<?> host = builder(volume.newProcess(calls::add).getPath("C:\\host"))
+                        .start()) {
+            host.awaitReady(TIMEOUT);
+            long own =
+                    calls.stream().filter(path -> path.contains("\\groups\\")).count();
+            costs.saw(FOUNDING_CALLS, (double) own / GROUPS);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
         }
     }
 
