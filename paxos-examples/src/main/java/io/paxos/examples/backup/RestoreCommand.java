@@ -80,7 +80,7 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
                 .ifPresent(name -> console.printResult("The new cluster has one log, with only group " + name.group()
                         + " of " + name.cluster() + ". To return that group to its cluster, use 'group restore'."));
         console.printResult("Restore only once: each restore makes a separate cluster.");
-        console.printResult("Start the other nodes empty with --join, and add them with 'member add'.");
+        console.printResult("Start the others empty with --join or join(true), and add them with 'member add'.");
         return 0;
     }
 

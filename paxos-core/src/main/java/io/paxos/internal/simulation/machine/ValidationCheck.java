@@ -47,7 +47,7 @@ public final class ValidationCheck {
             sendExtremeValues();
         } catch (MachineCallException failure) {
             String finding = "a malformed command can stop nodes: " + failure.getMessage();
-            String advice = "refuse it in StateMachine.validate, or return an error from apply";
+            String advice = "refuse it in StateMachine.validate (check, if typed), or return an error from apply";
             if (requiresValidate || machine.hasValidation()) {
                 throw subject.failure(finding, advice, failure.getCause());
             }
