@@ -13,6 +13,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipCodec;
 import io.paxos.model.NodeId;
+import io.paxos.model.PieceMemory;
 import io.paxos.model.Position;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
@@ -24,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -43,6 +45,7 @@ final class FieldSource {
     private static final int ADDRESS_BYTES_MIN = MembershipCodec.MEMBER_BYTES + 8 + 1;
 
     private final ByteBuffer fields;
+    private final IntFunction<PieceMemory> lender;
     private final int valuesEnd;
     private int nextValueOffset;
 
@@ -50,8 +53,10 @@ final class FieldSource {
      * @param fields a big-endian buffer whose position and limit enclose the fields
      * @param valuesStart the index in the same buffer, at or after its limit, where the value bytes begin
      * @param valuesEnd the index where they end
+     * @param lender returns the memory for a value of a given length, or null for the heap
      */
-    FieldSource(ByteBuffer fields, int valuesStart, int valuesEnd) {
+    FieldSource(ByteBuffer fields, int valuesStart, int valuesEnd, IntFunction<PieceMemory> lender) {
+        this.lender = lender;
         this.fields = fields;
         this.nextValueOffset = valuesStart;
         this.valuesEnd = valuesEnd;
@@ -142,10 +147,16 @@ final class FieldSource {
             throw new MalformedFrameException(
                     "value length: " + length + " with " + (valuesEnd - nextValueOffset) + " value bytes remaining");
         }
+        int offset = nextValueOffset;
+        nextValueOffset += length;
+        PieceMemory memory = lender.apply(length);
+        if (memory != null) {
+            memory.bytes().put(0, fields.duplicate().limit(valuesEnd), offset, length);
+            return Value.borrow(memory).requireChecksum(checksum);
+        }
         byte[] bytes = new byte[length];
         int fieldsEnd = fields.limit();
-        fields.limit(valuesEnd).get(nextValueOffset, bytes).limit(fieldsEnd);
-        nextValueOffset += length;
+        fields.limit(valuesEnd).get(offset, bytes).limit(fieldsEnd);
         return Value.verified(bytes, checksum);
     }
 

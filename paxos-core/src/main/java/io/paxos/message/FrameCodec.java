@@ -4,13 +4,16 @@ package io.paxos.message;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
+import io.paxos.model.Internal;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.model.PieceMemory;
 import java.nio.BufferOverflowException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.zip.CRC32C;
 
 /**
@@ -147,11 +150,22 @@ public final class FrameCodec {
                 throw new IllegalArgumentException("frame length: " + length + " bytes, but only "
                         + (out.position() - start) + " bytes were written");
             }
-            writeHeader(frame, kind.version(), kind.code(), out, start, fieldsEnd);
+            writeHeader(frame, kind.version(), kind.code(), out, start, fieldsEnd, start + length);
             end = start + length;
         } finally {
             out.order(order).limit(limit).position(end);
         }
+    }
+
+    /** Returns the encoded frame without its last {@code valueBytes}, which must be the bytes of all its values. */
+    @Internal
+    public static byte[] encodeHead(Frame frame, int valueBytes) {
+        int length = encodedLength(frame);
+        ByteBuffer head = ByteBuffer.allocate(length - valueBytes);
+        MessageKind kind = MessageKind.of(frame.message());
+        kind.write(frame.message(), new FieldWriter(head.position(HEADER_BYTES)));
+        writeHeader(frame, kind.version(), kind.code(), head, 0, head.position(), length);
+        return head.array();
     }
 
     /**
@@ -173,7 +187,7 @@ public final class FrameCodec {
         BundleFields.write(frames, body);
         int fieldsEnd = bundle.position();
         body.endWithValues();
-        writeHeader(frames.get(0), HOST_VERSION, BundleFields.KIND, bundle.flip(), 0, fieldsEnd);
+        writeHeader(frames.get(0), HOST_VERSION, BundleFields.KIND, bundle.flip(), 0, fieldsEnd, bundle.limit());
         out.position(out.position() + bundle.limit());
     }
 
@@ -196,7 +210,7 @@ public final class FrameCodec {
                 throw new MalformedFrameException(
                         "frame kind: " + unsignedShortAt(bundle, KIND_OFFSET) + " is no bundle");
             }
-            FieldSource body = checkedFields(bundle, 0, bundle.limit());
+            FieldSource body = checkedFields(bundle, 0, bundle.limit(), length -> null);
             List<Frame> frames = BundleFields.read(body, first -> withSender(first, in.slice(), 0));
             body.requireExhausted();
             in.position(in.limit());
@@ -206,11 +220,15 @@ public final class FrameCodec {
         }
     }
 
-    /** @param out holds the frame from {@code start} to its limit, complete except for the header */
-    private static void writeHeader(Frame frame, int version, int code, ByteBuffer out, int start, int fieldsEnd) {
-        int end = out.limit();
+    /**
+     * @param out holds the frame's fields, and the space for its header at {@code start}
+     * @param end the index after the frame's values, which the buffer need not hold
+     */
+    private static void writeHeader(
+            Frame frame, int version, int code, ByteBuffer out, int start, int fieldsEnd, int end) {
+        int limit = out.limit();
         int fieldsChecksum = checksumOf(out, start + HEADER_BYTES, fieldsEnd);
-        out.limit(end).position(start);
+        out.limit(limit).position(start);
         out.putInt(MAGIC).putShort((short) version).putShort((short) code);
         out.putInt(end - start).putInt(end - fieldsEnd);
         out.putLong(frame.founding().high()).putLong(frame.founding().low()).putInt(frame.group());
@@ -218,7 +236,7 @@ public final class FrameCodec {
         out.putLong(frame.sender().incarnation().bits()).putLong(frame.boot());
         out.putInt(fieldsChecksum);
         int headerChecksum = checksumOf(out, start, start + HEADER_CHECKSUM_OFFSET);
-        out.limit(end).putInt(start + HEADER_CHECKSUM_OFFSET, headerChecksum);
+        out.limit(limit).putInt(start + HEADER_CHECKSUM_OFFSET, headerChecksum);
     }
 
     /**
@@ -276,12 +294,21 @@ public final class FrameCodec {
      *     thrown, and the position is unchanged
      */
     public static Frame decode(ByteBuffer in) {
+        return decode(in, length -> null);
+    }
+
+    /**
+     * Like {@link #decode(ByteBuffer)}, but copies a snapshot piece into the lender's memory, unless that is null. The
+     * caller releases the memory, also after an exception.
+     */
+    @Internal
+    public static Frame decode(ByteBuffer in, IntFunction<PieceMemory> lender) {
         int start = in.position();
         int limit = in.limit();
         ByteOrder order = in.order();
         int end = start;
         try {
-            Frame frame = decodeWhole(in.order(ByteOrder.BIG_ENDIAN), start, limit);
+            Frame frame = decodeWhole(in.order(ByteOrder.BIG_ENDIAN), start, limit, lender);
             end = limit;
             return frame;
         } catch (CorruptValueException | BufferUnderflowException | IllegalArgumentException malformed) {
@@ -292,11 +319,11 @@ public final class FrameCodec {
         }
     }
 
-    private static Frame decodeWhole(ByteBuffer in, int start, int end) {
+    private static Frame decodeWhole(ByteBuffer in, int start, int end, IntFunction<PieceMemory> lender) {
         requireLength(in);
         MessageKind kind = MessageKind.require(
                 unsignedShortAt(in, start + KIND_OFFSET), unsignedShortAt(in, start + VERSION_OFFSET));
-        FieldSource body = checkedFields(in, start, end);
+        FieldSource body = checkedFields(in, start, end, kind == MessageKind.SNAPSHOT_PIECE ? lender : length -> null);
         Message message = kind.read(body);
         body.requireExhausted();
         return withSender(message, in, start);
@@ -310,7 +337,7 @@ public final class FrameCodec {
         }
     }
 
-    private static FieldSource checkedFields(ByteBuffer in, int start, int end) {
+    private static FieldSource checkedFields(ByteBuffer in, int start, int end, IntFunction<PieceMemory> lender) {
         int length = end - start;
         int valueBytes = in.getInt(start + VALUE_BYTES_OFFSET);
         if (valueBytes < 0 || valueBytes > length - HEADER_BYTES) {
@@ -322,7 +349,7 @@ public final class FrameCodec {
         int fieldsChecksum = in.getInt(start + FIELDS_CHECKSUM_OFFSET);
         requireChecksum("fields", fieldsChecksum, checksumOf(in, fieldsStart, fieldsEnd));
 
-        return new FieldSource(in.limit(fieldsEnd).position(fieldsStart), fieldsEnd, end);
+        return new FieldSource(in.limit(fieldsEnd).position(fieldsStart), fieldsEnd, end, lender);
     }
 
     private static Frame withSender(Message message, ByteBuffer in, int start) {

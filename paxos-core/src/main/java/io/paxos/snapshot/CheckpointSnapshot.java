@@ -68,12 +68,9 @@ final class CheckpointSnapshot {
         }
     }
 
-    /** Returns bytes of the snapshot, like {@link SnapshotStore#bytes}. */
-    byte[] bytes(long offset, int length) throws IOException {
-        AllowedRange.require("snapshot offset", offset, 0, id.bytes());
-        AllowedRange.require("snapshot length", length, 0, SnapshotStore.READ_BYTES_MAX);
-        byte[] bytes = new byte[(int) Math.min(length, id.bytes() - offset)];
-        ByteBuffer target = ByteBuffer.wrap(bytes);
+    /** Fills a buffer whose position is 0, like {@link SnapshotStore#readBytes}. */
+    void readBytes(long offset, ByteBuffer target) throws IOException {
+        AllowedRange.require("snapshot offset", offset, 0, id.bytes() - target.remaining());
         long endOffset = id.bytes() - SnapshotLayout.END_CHUNK_BYTES;
         try (ArchiveView.Cursor files = archive.newCursor()) {
             while (target.hasRemaining()) {
@@ -87,7 +84,6 @@ final class CheckpointSnapshot {
                 }
             }
         }
-        return bytes;
     }
 
     /** Reads from the head, the payload or the checksum of a state chunk, whichever contains the offset. */

@@ -6,6 +6,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -17,8 +18,8 @@ import org.slf4j.LoggerFactory;
  * The checkpoints of a store that other members can fetch. They are sent as they are, so the node writes no copy.
  * Internal: applications must not depend on this class.
  *
- * <p>A checkpoint is not durable, and startup deletes it. Any thread may call {@link #bytes}. The other methods allow
- * one thread at a time.
+ * <p>A checkpoint is not durable, and startup deletes it. Any thread may call {@link #tryRead}. The other methods
+ * allow one thread at a time.
  */
 @Internal
 public final class OfferedCheckpoints {
@@ -77,14 +78,20 @@ public final class OfferedCheckpoints {
         return SnapshotId.NONE;
     }
 
-    /** Returns bytes of a snapshot like {@link SnapshotStore#bytes}, or null if it is not on offer. */
-    public byte @Nullable [] bytes(SnapshotId id, long offset, int length) throws IOException {
+    /**
+     * Fills the buffer like {@link SnapshotStore#readBytes}, but keeps its position. Returns false if the snapshot is
+     * not on offer.
+     */
+    public boolean tryRead(SnapshotId id, long offset, ByteBuffer target) throws IOException {
         CheckpointSnapshot snapshot = find(id);
         try {
-            return snapshot == null ? null : snapshot.bytes(offset, length);
+            if (snapshot != null) {
+                snapshot.readBytes(offset, target.slice());
+            }
+            return snapshot != null;
         } catch (IOException failed) {
             if (find(id) == null) {
-                return null; // another thread has deleted it meanwhile
+                return false; // another thread has deleted it meanwhile
             }
             throw failed;
         }

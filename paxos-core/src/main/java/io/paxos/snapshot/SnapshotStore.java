@@ -35,9 +35,6 @@ public final class SnapshotStore {
     /** Maximum size of an encoded session table. */
     public static final int SESSIONS_BYTES_MAX = 256 << 20;
 
-    /** Maximum number of bytes that one call of {@link #bytes} returns. */
-    public static final int READ_BYTES_MAX = 1 << 20;
-
     /** Number of bytes written or read back between two calls of the throttle. */
     static final int THROTTLE_STEP_BYTES = 1 << 20;
 
@@ -381,23 +378,16 @@ public final class SnapshotStore {
     }
 
     /**
-     * Returns raw bytes of a snapshot for a transfer. The receiver verifies them.
+     * Fills the buffer with raw bytes of a snapshot for a transfer. The receiver verifies them.
      *
-     * @param offset from 0 to the file's length
-     * @param length 0..{@link #READ_BYTES_MAX}; the result is shorter at the end of the file
+     * @param offset from 0 to the file's length, less the remaining bytes of the buffer
      * @throws SnapshotException of kind {@code GONE} if the snapshot is not kept; see {@link #hold}
      */
-    public byte[] bytes(SnapshotId id, long offset, int length) throws SnapshotException {
-        AllowedRange.require("snapshot offset", offset, 0, id.bytes());
-        if (length < 0 || length > READ_BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "snapshot length: " + length + " bytes are outside the allowed range 0.." + READ_BYTES_MAX);
-        }
-        byte[] bytes = new byte[(int) Math.min(length, id.bytes() - offset)];
+    public void readBytes(SnapshotId id, long offset, ByteBuffer target) throws SnapshotException {
+        AllowedRange.require("snapshot offset", offset, 0, id.bytes() - target.remaining());
         try (SnapshotFile file = openKept(id)) {
-            file.read(ByteBuffer.wrap(bytes), offset);
+            file.read(target, offset);
         }
-        return bytes;
     }
 
     private SnapshotFile openKept(SnapshotId id) throws SnapshotException {

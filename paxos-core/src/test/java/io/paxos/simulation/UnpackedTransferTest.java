@@ -3,6 +3,7 @@ package io.paxos.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -22,6 +23,7 @@ import io.paxos.snapshot.OfferedCheckpoints;
 import io.paxos.snapshot.ReceivedStores;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.snapshot.SnapshotPieces;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.SnapshotWriter;
 import io.paxos.snapshot.StoreArchive;
@@ -101,11 +103,17 @@ class UnpackedTransferTest {
         snapshots.unpackInto(received);
     }
 
+    private ByteBuffer readOffered(SnapshotId snapshot, long offset, int length) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        assertTrue(offered.tryRead(snapshot, offset, bytes));
+        return bytes;
+    }
+
     private void send(IncomingSnapshot transfer, long end, int pieceBytes) throws IOException {
         while (transfer.offset() < end) {
             long offset = transfer.offset();
             int length = (int) Math.min(pieceBytes, end - offset);
-            transfer.write(offset, ByteBuffer.wrap(offered.bytes(transfer.id(), offset, length)));
+            transfer.write(offset, readOffered(transfer.id(), offset, length));
         }
     }
 
@@ -144,8 +152,10 @@ class UnpackedTransferTest {
             assertEquals(id, writer.finish());
         }
 
-        assertArrayEquals(packing.bytes(id, 0, 1 << 20), offered.bytes(id, 0, 1 << 20));
-        assertNull(offered.bytes(new SnapshotId(20, id.bytes(), id.checksum() + 1), 0, 1));
+        assertArrayEquals(
+                SnapshotPieces.read(packing, id, 0, 1 << 20),
+                readOffered(id, 0, (int) id.bytes()).array());
+        assertFalse(offered.tryRead(new SnapshotId(20, id.bytes(), id.checksum() + 1), 0, ByteBuffer.allocate(1)));
     }
 
     @Test
@@ -160,7 +170,7 @@ class UnpackedTransferTest {
         }
 
         try (IncomingSnapshot transfer = snapshots.receive(id)) {
-            transfer.write(0, ByteBuffer.wrap(packing.bytes(id, 0, 1 << 20)));
+            transfer.write(0, ByteBuffer.wrap(SnapshotPieces.read(packing, id, 0, 1 << 20)));
             transfer.finish();
         }
 
@@ -347,7 +357,7 @@ class UnpackedTransferTest {
 
     @Test
     void intactArchiveThatWasNotAnnouncedIsRefused() throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(offered.bytes(id, 0, 1 << 20));
+        ByteBuffer bytes = readOffered(id, 0, (int) id.bytes());
         try (IncomingSnapshot transfer = snapshots.receive(new SnapshotId(20, id.bytes(), id.checksum() + 1))) {
             var refusal = assertThrows(SnapshotException.class, () -> transfer.write(0, bytes));
             assertEquals(SnapshotException.Kind.MISMATCH, refusal.kind());

@@ -39,7 +39,9 @@ final class SnapshotBenchmark {
             long checked = System.nanoTime();
             IncomingSnapshot incoming = SnapshotStore.open(new FileStorage(two)).receive(id);
             while (incoming.offset() < id.bytes()) {
-                incoming.write(incoming.offset(), ByteBuffer.wrap(store.bytes(id, incoming.offset(), 256 << 10)));
+                incoming.write(
+                        incoming.offset(),
+                        ByteBuffer.wrap(SnapshotPieces.read(store, id, incoming.offset(), 256 << 10)));
             }
             incoming.finish();
             long received = System.nanoTime();

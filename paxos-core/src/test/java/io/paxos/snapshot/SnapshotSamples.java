@@ -73,7 +73,7 @@ final class SnapshotSamples {
     static byte[] file(SnapshotStore store, SnapshotId id) throws IOException {
         byte[] file = new byte[(int) id.bytes()];
         for (int at = 0; at < file.length; ) {
-            byte[] some = store.bytes(id, at, SnapshotStore.READ_BYTES_MAX);
+            byte[] some = SnapshotPieces.read(store, id, at, 1 << 20);
             System.arraycopy(some, 0, file, at, some.length);
             at += some.length;
         }

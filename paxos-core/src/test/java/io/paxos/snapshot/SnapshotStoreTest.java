@@ -59,7 +59,7 @@ final class SnapshotStoreTest {
         assertEquals(20, store.floor());
         assertEquals(List.of(SnapshotFileNames.complete(20), SnapshotFileNames.complete(30)), storage.list());
         assertEquals(SnapshotException.Kind.GONE, kindOf(() -> store.read(first)));
-        assertEquals(SnapshotException.Kind.GONE, kindOf(() -> store.bytes(first, 0, 1)));
+        assertEquals(SnapshotException.Kind.GONE, kindOf(() -> SnapshotPieces.read(store, first, 0, 1)));
         assertFalse(store.hold(first));
         SnapshotStore reopened = SnapshotStore.open(storage.afterPowerLoss(false, sector -> false));
         assertEquals(List.of(first, second, third), reopened.kept(), "the deletion was not forced, and need not be");
@@ -193,16 +193,17 @@ final class SnapshotStoreTest {
         SnapshotStore store = SnapshotStore.open(storage);
         SnapshotId id = SnapshotSamples.write(store, 10);
         byte[] file = storage.bytes(SnapshotFileNames.complete(10));
-        assertArrayEquals(Arrays.copyOfRange(file, 100, 4100), store.bytes(id, 100, 4000));
+        assertArrayEquals(Arrays.copyOfRange(file, 100, 4100), SnapshotPieces.read(store, id, 100, 4000));
         assertArrayEquals(
-                Arrays.copyOfRange(file, file.length - 5, file.length), store.bytes(id, file.length - 5, 4000));
-        assertEquals(0, store.bytes(id, file.length, 1).length);
-        assertThrows(IllegalArgumentException.class, () -> store.bytes(id, file.length + 1, 1));
-        assertThrows(IllegalArgumentException.class, () -> store.bytes(id, -1, 1));
-        assertThrows(IllegalArgumentException.class, () -> store.bytes(id, 0, SnapshotStore.READ_BYTES_MAX + 1));
+                Arrays.copyOfRange(file, file.length - 5, file.length),
+                SnapshotPieces.read(store, id, file.length - 5, 4000));
+        assertEquals(0, SnapshotPieces.read(store, id, file.length, 1).length);
+        assertThrows(IllegalArgumentException.class, () -> SnapshotPieces.read(store, id, file.length + 1, 1));
+        assertThrows(IllegalArgumentException.class, () -> SnapshotPieces.read(store, id, -1, 1));
+        assertThrows(IllegalArgumentException.class, () -> store.readBytes(id, 1, ByteBuffer.allocate(file.length)));
         assertEquals(
                 SnapshotException.Kind.GONE,
-                kindOf(() -> store.bytes(new SnapshotId(10, id.bytes(), id.checksum() + 1), 0, 1)));
+                kindOf(() -> SnapshotPieces.read(store, new SnapshotId(10, id.bytes(), id.checksum() + 1), 0, 1)));
     }
 
     @Test
@@ -276,7 +277,7 @@ final class SnapshotStoreTest {
         IncomingSnapshot incoming = other.receive(id);
         while (incoming.offset() < id.bytes()) {
             long sending = threads.getCurrentThreadAllocatedBytes();
-            byte[] bytes = store.bytes(id, incoming.offset(), 256 << 10);
+            byte[] bytes = SnapshotPieces.read(store, id, incoming.offset(), 256 << 10);
             sent += threads.getCurrentThreadAllocatedBytes() - sending;
             incoming.write(incoming.offset(), ByteBuffer.wrap(bytes));
         }

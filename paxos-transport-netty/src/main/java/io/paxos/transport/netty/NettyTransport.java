@@ -8,10 +8,13 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.paxos.internal.base.PieceLender;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.model.Internal;
 import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
+import io.paxos.model.PieceMemory;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
 import io.paxos.transport.RestartHazard;
@@ -29,6 +32,7 @@ import io.paxos.transport.netty.internal.member.OutboundLink;
 import io.paxos.transport.netty.internal.member.PeerDirectory;
 import io.paxos.transport.netty.internal.member.PeerLinks;
 import io.paxos.transport.netty.internal.member.PeerRegistry;
+import io.paxos.transport.netty.internal.member.PiecePool;
 import io.paxos.transport.netty.internal.member.TlsFailures;
 import io.paxos.transport.netty.internal.member.TlsSettings;
 import io.paxos.transport.netty.internal.member.TransportContext;
@@ -49,6 +53,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,13 +85,14 @@ import org.slf4j.LoggerFactory;
  * logs the error and closes the connection.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
-public final class NettyTransport implements Transport {
+public final class NettyTransport implements Transport, PieceLender {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
     private static final long CLOSE_SECONDS_MAX = 3;
 
     private final TransportSettings settings;
     private final TlsFailures tlsFailures;
+    private final PiecePool pieces;
     private final TransportMetrics metrics = new TransportMetrics();
     private final RateLimitedLog warnings = new RateLimitedLog(LOG, System::nanoTime);
     private final AtomicBoolean started = new AtomicBoolean();
@@ -108,6 +114,7 @@ public final class NettyTransport implements Transport {
     NettyTransport(TransportSettings settings) {
         this.settings = settings;
         this.tlsFailures = new TlsFailures(settings.limits(), System::nanoTime);
+        this.pieces = new PiecePool(settings.allocator());
     }
 
     /**
@@ -184,6 +191,7 @@ public final class NettyTransport implements Transport {
                 metrics,
                 warnings,
                 settings.allocator(),
+                pieces,
                 settings.sockets(),
                 tls == null
                         ? null
@@ -204,6 +212,13 @@ public final class NettyTransport implements Transport {
     @Override
     public void carryGroups() {
         carriesGroups = true;
+    }
+
+    /** Only the node calls this. */
+    @Internal
+    @Override
+    public IntFunction<PieceMemory> lendPieces() {
+        return pieces.lendPieces();
     }
 
     @Override

@@ -290,7 +290,10 @@ public final class NettyTransportBuilder {
         return this;
     }
 
-    /** Sets the buffer allocator. Default: Netty's pooled allocator, regardless of system properties. */
+    /**
+     * Sets the buffer allocator. Snapshot transfers borrow up to 16 MiB of direct memory from it. Default: Netty's
+     * pooled allocator, regardless of system properties.
+     */
     public NettyTransportBuilder allocator(ByteBufAllocator bufferAllocator) {
         allocator = bufferAllocator;
         return this;

@@ -5,6 +5,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /** One group's view of the host's transport. */
 abstract sealed class SharedTransport implements Transport permits PlacementTransport, ReplicaTransport {
@@ -49,5 +50,10 @@ abstract sealed class SharedTransport implements Transport permits PlacementTran
     @Override
     public final boolean failsTlsWith(NodeId peer) {
         return shared.failsTlsWith(peer);
+    }
+
+    @Override
+    public final Optional<Transport> passesFramesTo() {
+        return Optional.of(shared);
     }
 }

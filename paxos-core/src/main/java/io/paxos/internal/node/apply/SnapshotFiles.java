@@ -7,6 +7,7 @@ import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
+import io.paxos.model.PieceMemory;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.IncomingSnapshot;
@@ -17,6 +18,7 @@ import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.SnapshotWriter;
 import io.paxos.snapshot.WriteThrottle;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -103,20 +105,25 @@ public final class SnapshotFiles {
                 .withPending(history == null || inForce.equals(history.current()) ? null : history.current());
     }
 
-    /** Reads a piece. Returns {@link Piece#NONE} if the snapshot does not exist. */
-    public Piece read(SnapshotReadRequest read) throws IOException {
+    /**
+     * Reads a piece. Returns {@link Piece#NONE} if the snapshot does not exist.
+     *
+     * @param memory has exactly the size of the piece; null to read into the heap
+     */
+    public Piece read(SnapshotReadRequest read, @Nullable PieceMemory memory) throws IOException {
         List<SnapshotId> kept = store.kept();
         SnapshotId wanted = read.wanted().isNone() ? select(read.offset()) : read.wanted();
         long offset = Math.min(read.offset(), wanted.bytes());
-        byte[] bytes = checkpoints == null ? null : checkpoints.bytes(wanted, offset, read.length());
-        if (bytes != null) {
-            return new Piece(wanted, Value.of(bytes));
+        ByteBuffer target = memory == null ? ByteBuffer.allocate(read.lengthIn(wanted)) : memory.bytes();
+        if (checkpoints == null || !checkpoints.tryRead(wanted, offset, target)) {
+            if (!kept.contains(wanted)) {
+                return Piece.NONE;
+            }
+            if (target.hasRemaining()) {
+                store.readBytes(wanted, offset, target);
+            }
         }
-        if (!kept.contains(wanted)) {
-            return Piece.NONE;
-        }
-        int length = (int) Math.min(read.length(), wanted.bytes() - offset);
-        return new Piece(wanted, Value.of(length == 0 ? new byte[0] : store.bytes(wanted, offset, length)));
+        return new Piece(wanted, memory == null ? Value.of(target.array()) : Value.borrow(memory));
     }
 
     /** Returns the oldest snapshot that covers the slot. Returns the newest for slot 0, or if none covers it. */

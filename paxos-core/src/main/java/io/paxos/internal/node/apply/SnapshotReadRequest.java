@@ -21,4 +21,9 @@ public record SnapshotReadRequest(long id, SnapshotId wanted, long offset, int l
     public boolean isUrgent() {
         return wanted.isNone() || wanted.equals(PROBED);
     }
+
+    /** Returns the size of the piece in this snapshot. */
+    public int lengthIn(SnapshotId snapshot) {
+        return (int) Math.max(0, Math.min(length, snapshot.bytes() - offset));
+    }
 }

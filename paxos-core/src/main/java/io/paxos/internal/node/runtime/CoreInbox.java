@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.base.HeldPieces;
 import io.paxos.internal.base.jvm.Pass;
 import io.paxos.internal.node.work.DriverInput;
 import io.paxos.internal.node.work.NodeEnvironment;
@@ -10,6 +11,7 @@ import io.paxos.internal.node.work.SharedLimits;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
+import io.paxos.model.PieceMemory;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Transport;
 import java.util.List;
@@ -28,6 +30,7 @@ public final class CoreInbox implements Transport.Receiver, ReportInbox {
     private final BatchQueue<DriverInput> queue = new BatchQueue<>();
     private final AtomicLong queuedFrameBytes = new AtomicLong();
     private final AtomicLong droppedFrames = new AtomicLong();
+    private final HeldPieces pieces = new HeldPieces();
     private final NodeTicks ticks;
     private final SharedLimits limits;
     private final long bytesMax;
@@ -93,16 +96,19 @@ public final class CoreInbox implements Transport.Receiver, ReportInbox {
             ticks.onInput();
             int length = FrameCodec.encodedLength(frame);
             long waitingBytes = queuedFrameBytes.getAndAdd(length);
-            if ((waitingBytes > 0 && waitingBytes + length > bytesMax) || limits.refuses(frame.message())) {
+            PieceMemory memory = HeldPieces.memoryOf(frame);
+            boolean isFull = waitingBytes > 0 && waitingBytes + length > bytesMax;
+            if (isFull || limits.refuses(frame.message()) || !pieces.tryHold(memory)) {
                 queuedFrameBytes.addAndGet(-length);
                 droppedFrames.incrementAndGet();
                 return null;
             }
-            return driver -> {
+            DriverInput input = driver -> {
                 queuedFrameBytes.addAndGet(-length);
                 messageObserver.accept(frame.message());
                 driver.receive(frame);
             };
+            return memory == null ? input : driver -> pieces.consume(memory, () -> input.applyTo(driver));
         } catch (Throwable thrown) {
             stop.fail("receiving a frame", thrown);
             return null;
@@ -179,6 +185,11 @@ public final class CoreInbox implements Transport.Receiver, ReportInbox {
 
     BatchQueue<?> queue() {
         return queue;
+    }
+
+    /** Releases the borrowed pieces of the queued frames, and drops later ones. */
+    void releasePieces() {
+        pieces.close();
     }
 
     long queuedFrameBytes() {

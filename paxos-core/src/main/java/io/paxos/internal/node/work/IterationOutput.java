@@ -186,7 +186,9 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
 
     @Override
     public void store(SnapshotId id, long offset, Value piece) {
-        addSnapshotTask(new SnapshotTask.Store(id, offset, piece));
+        if (workers.snapshots().pieces.tryHold(piece.memory())) {
+            addSnapshotTask(new SnapshotTask.Store(id, offset, piece));
+        }
     }
 
     @Override

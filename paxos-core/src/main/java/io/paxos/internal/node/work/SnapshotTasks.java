@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.base.HeldPieces;
+import io.paxos.internal.base.PieceLender;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.PreparedRestore;
 import io.paxos.internal.node.apply.SnapshotFiles;
 import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.node.event.EventLog;
 import io.paxos.model.HoldName;
+import io.paxos.model.PieceMemory;
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.snapshot.WriteThrottle;
@@ -14,6 +17,7 @@ import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +114,11 @@ public final class SnapshotTasks {
     private final ReportInbox inbox;
     private final Owner owner;
 
+    /** The borrowed pieces that wait for the core, or for {@link #run}. */
+    final HeldPieces pieces = new HeldPieces();
+
+    private IntFunction<PieceMemory> lender = length -> null;
+
     /** The restore that follows the latest transfer, or null. */
     private @Nullable PreparedRestore prepared;
 
@@ -121,6 +130,11 @@ public final class SnapshotTasks {
         this.files = keeper.files().snapshots();
         this.inbox = inbox;
         this.owner = owner;
+    }
+
+    /** Reads pieces into the transport's memory. Call it before any transfer. */
+    public void borrowFrom(PieceLender transport) {
+        lender = transport.lendPieces();
     }
 
     StateKeeper keeper() {
@@ -161,7 +175,7 @@ public final class SnapshotTasks {
         } else if (task instanceof SnapshotTask.Receive receive) {
             runReceiveStep(receive.id(), () -> receive(receive.id()));
         } else if (task instanceof SnapshotTask.Store store) {
-            runReceiveStep(store.id(), () -> store(store));
+            pieces.consume(store.piece().memory(), () -> runReceiveStep(store.id(), () -> store(store)));
         } else if (task instanceof SnapshotTask.Finish finish) {
             runReceiveStep(finish.id(), () -> finish(finish.id(), applyQueue));
         } else if (task instanceof SnapshotTask.StopReceiving) {
@@ -171,8 +185,9 @@ public final class SnapshotTasks {
         }
     }
 
-    /** Closes the file of an incoming snapshot, and releases a capture that waits. */
+    /** Closes the file of an incoming snapshot, and releases the capture and the pieces that wait. */
     public void close() {
+        pieces.close();
         keeper.close();
         events().close();
         stopReceiving();
@@ -192,13 +207,23 @@ public final class SnapshotTasks {
 
     /** Reads a piece for another member. If that fails, the member is answered as if the snapshot did not exist. */
     public void serve(SnapshotReadRequest read) {
-        SnapshotFiles.Piece piece = readPiece(read);
-        inbox.put(driver -> driver.snapshots().onPieceRead(read, piece.id(), piece.bytes()));
+        PieceMemory memory = lender.apply(read.lengthIn(read.wanted()));
+        try {
+            SnapshotFiles.Piece piece = readPiece(read, memory);
+            if (pieces.tryHold(memory)) {
+                inbox.put(driver ->
+                        pieces.consume(memory, () -> driver.snapshots().onPieceRead(read, piece.id(), piece.bytes())));
+            }
+        } finally {
+            if (memory != null) {
+                memory.release();
+            }
+        }
     }
 
-    private SnapshotFiles.Piece readPiece(SnapshotReadRequest read) {
+    private SnapshotFiles.Piece readPiece(SnapshotReadRequest read, @Nullable PieceMemory memory) {
         try {
-            SnapshotFiles.Piece piece = files.read(read);
+            SnapshotFiles.Piece piece = files.read(read, memory);
             return keeper.mayServe(read, piece.id()) ? piece : SnapshotFiles.Piece.NONE;
         } catch (IOException failure) {
             owner.onServeFailed(read, failure);

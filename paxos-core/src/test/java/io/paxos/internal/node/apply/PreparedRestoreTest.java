@@ -26,6 +26,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.SnapshotException;
 import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.snapshot.SnapshotPieces;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.SnapshotWriter;
 import io.paxos.snapshot.WriteThrottle;
@@ -99,7 +100,7 @@ class PreparedRestoreTest {
         writing.apply(slotsUpTo(10));
         SnapshotFiles sourceFiles = new SnapshotFiles(SnapshotStore.open(new MemoryStorage()));
         id = sourceFiles.write(FOUNDING, writing.capture(), WriteThrottle.NONE);
-        file = sourceFiles.store().bytes(id, 0, (int) id.bytes());
+        file = SnapshotPieces.read(sourceFiles.store(), id, 0, (int) id.bytes());
         files = new SnapshotFiles(SnapshotStore.open(new MemoryStorage()));
     }
 
@@ -231,7 +232,7 @@ class PreparedRestoreTest {
             writer.state().write(sourceState);
             id = writer.finish();
         }
-        file = source.bytes(id, 0, (int) id.bytes());
+        file = SnapshotPieces.read(source, id, 0, (int) id.bytes());
         assertChangesNothing(receiveAll());
         assertEquals(List.of(), failures);
     }

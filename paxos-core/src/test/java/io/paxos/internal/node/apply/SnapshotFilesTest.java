@@ -23,6 +23,7 @@ import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
+import io.paxos.snapshot.SnapshotPieces;
 import io.paxos.snapshot.SnapshotReader;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.WriteThrottle;
@@ -138,11 +139,11 @@ class SnapshotFilesTest {
         }
         SnapshotId held = written.get(0);
         SnapshotReadRequest last = new SnapshotReadRequest(1, held, held.bytes() - 8, 8);
-        assertEquals(8, files.read(last).bytes().length());
+        assertEquals(8, files.read(last, null).bytes().length());
         assertEquals(written.subList(3, 5), files.store().kept().subList(1, 3));
 
         files.hold(written.get(4));
-        assertEquals(SnapshotFiles.Piece.NONE, files.read(last));
+        assertEquals(SnapshotFiles.Piece.NONE, files.read(last, null));
         files.hold(written.get(1)); // already deleted
         files.hold(SnapshotId.NONE);
         assertEquals(written.subList(3, 5), files.store().kept());
@@ -218,7 +219,7 @@ class SnapshotFilesTest {
     void startupFindsAPartlyReceivedSnapshot() throws IOException {
         SnapshotFiles source = with(FOUNDING, 10, 20);
         SnapshotId id = source.newest();
-        Value piece = Value.of(source.store().bytes(id, 0, 64));
+        Value piece = Value.of(SnapshotPieces.read(source.store(), id, 0, 64));
         MemoryStorage here = new MemoryStorage();
         SnapshotFiles receiving = new SnapshotFiles(SnapshotStore.open(here));
         assertEquals(

@@ -13,10 +13,13 @@ import io.paxos.internal.node.work.SoleVoter;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
+import io.paxos.model.CountedMemory;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import io.paxos.model.SnapshotId;
+import io.paxos.model.Value;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +63,21 @@ class CoreInboxTest {
         assertEquals(3, inbox.poll().size());
         assertEquals(2, inbox.takeDropped());
         assertEquals(0, inbox.takeDropped());
+    }
+
+    @Test
+    void onlyAQueuedPieceHoldsItsMemoryUntilTheNodeEnds() {
+        var memory = new CountedMemory(1_000);
+        var piece = new Message.SnapshotPiece(1, new SnapshotId(9, 1_000, 5), 0, Value.borrow(memory));
+        Frame frame = new Frame(FRAME.founding(), 0, FRAME.sender(), 1, piece);
+        inbox.receive(frame);
+        inbox.receive(frame);
+        assertEquals(1, inbox.takeDropped());
+        assertEquals(2, memory.references());
+
+        inbox.releasePieces();
+        inbox.poll().get(0).applyTo(null); // reaches no driver
+        assertEquals(1, memory.references());
     }
 
     /** With its headers, a catch-up page can exceed the inbox limit. If dropped, the node would never catch up. */

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.node.driver.DiskStatus;
 import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.node.runtime.report.NodeClock;
@@ -20,6 +21,7 @@ import io.paxos.internal.node.work.SharedLimits;
 import io.paxos.internal.node.work.SnapshotTask;
 import io.paxos.internal.node.work.VolumeShare;
 import io.paxos.model.Ballot;
+import io.paxos.model.CountedMemory;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
@@ -83,6 +85,17 @@ public class SnapshotWorkerTest {
                 new DutyCycleThrottle(100, stop),
                 instruments,
                 SharedLimits.NONE);
+    }
+
+    @Test
+    void aPieceThatWaitsForTheCoreIsReleasedAtTheEnd() throws IOException {
+        var memory = new CountedMemory(100);
+        var tasks = MemorySnapshotTasks.on(SnapshotStore.open(new FileStorage(directory)), report -> {}, task -> {});
+        tasks.borrowFrom(() -> length -> memory);
+        tasks.serve(new SnapshotReadRequest(1, new SnapshotId(9, 500, 7), 0, 100));
+        assertEquals(1, memory.references());
+        tasks.close();
+        assertEquals(0, memory.references());
     }
 
     /** A sends half of a snapshot and fails. The worker must close that file before it receives a snapshot from B. */

@@ -24,6 +24,7 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.snapshot.SnapshotPieces;
 import io.paxos.snapshot.SnapshotStore;
 import io.paxos.snapshot.WriteThrottle;
 import java.io.IOException;
@@ -199,7 +200,9 @@ class YieldingTransferTest {
         var tasks = MemorySnapshotTasks.on(SnapshotStore.open(new MemoryStorage()), report -> {}, owner);
         tasks.run(new SnapshotTask.Receive(id), install -> {});
         for (long offset = 0; offset < id.bytes(); offset += 1 << 20) {
-            tasks.run(new SnapshotTask.Store(id, offset, Value.of(source.bytes(id, offset, 1 << 20))), install -> {});
+            tasks.run(
+                    new SnapshotTask.Store(id, offset, Value.of(SnapshotPieces.read(source, id, offset, 1 << 20))),
+                    install -> {});
         }
         assertEquals(3, steps.getAndSet(0));
         tasks.run(new SnapshotTask.Finish(id), install -> {});

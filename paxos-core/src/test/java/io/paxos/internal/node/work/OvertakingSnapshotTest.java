@@ -56,8 +56,8 @@ class OvertakingSnapshotTest {
                 .run(LongStream.rangeClosed(1, 5).mapToObj(SoleVoter::slot).toList(), () -> false);
         SnapshotFiles files = source.workers.snapshots().files();
         SnapshotId id = files.write(FOUNDING, source.workers.applier().state().capture(), WriteThrottle.NONE);
-        Value bytes =
-                files.read(new SnapshotReadRequest(1, id, 0, (int) id.bytes())).bytes();
+        Value bytes = files.read(new SnapshotReadRequest(1, id, 0, (int) id.bytes()), null)
+                .bytes();
 
         List<ApplyTask> queued = new ArrayList<>();
         for (SnapshotTask task : List.of(

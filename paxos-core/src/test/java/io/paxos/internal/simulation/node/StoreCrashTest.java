@@ -13,6 +13,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.snapshot.SnapshotCopy;
 import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.snapshot.SnapshotPieces;
 import io.paxos.snapshot.SnapshotSource;
 import io.paxos.snapshot.StoreArchive;
 import java.io.ByteArrayOutputStream;
@@ -184,7 +185,7 @@ class StoreCrashTest {
         SnapshotId copy = source.pack(source.capture());
         StoreRig rig = StoreRig.withSlots(2, 3, 9);
         rig.files.receive(copy);
-        rig.files.store(copy, 0, Value.of(source.files.store().bytes(copy, 0, 4_200)));
+        rig.files.store(copy, 0, Value.of(SnapshotPieces.read(source.files.store(), copy, 0, 4_200)));
         assertEquals(3, rig.start(3, 9).slot());
         assertEquals(copy, rig.files.store().partial());
     }

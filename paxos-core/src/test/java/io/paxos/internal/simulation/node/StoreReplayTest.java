@@ -24,6 +24,7 @@ import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.session.SessionResult;
 import io.paxos.session.SessionTable;
+import io.paxos.snapshot.SnapshotPieces;
 import io.paxos.snapshot.SnapshotSource;
 import java.io.IOException;
 import java.util.List;
@@ -260,8 +261,8 @@ class StoreReplayTest {
                 null,
                 rig.applier.recording().index()));
         byte[] golden = GoldenFile.read("store", "archive-v1.hex");
-        assertEquals(
-                GoldenFile.print(golden), GoldenFile.print(rig.files.store().bytes(copy, 0, (int) copy.bytes())));
+        assertEquals(GoldenFile.print(golden), GoldenFile.print(SnapshotPieces.read(rig.files.store(), copy, 0, (int)
+                copy.bytes())));
 
         StoreRig reader = new StoreRig(1);
         reader.disk.rollBack(Map.of(SnapshotSource.fileOf(2), golden));

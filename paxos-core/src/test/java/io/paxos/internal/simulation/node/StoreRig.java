@@ -198,7 +198,7 @@ public final class StoreRig {
                 id,
                 offset,
                 source.files
-                        .read(new SnapshotReadRequest(1, id, offset, 1 << 20))
+                        .read(new SnapshotReadRequest(1, id, offset, 1 << 20), null)
                         .bytes());
         files.finish(id, WriteThrottle.NONE);
     }

@@ -155,6 +155,11 @@ record FencedTransport(Transport delegate, Keyspace keyspace) implements Transpo
     }
 
     @Override
+    public Optional<Transport> passesFramesTo() {
+        return Optional.of(delegate);
+    }
+
+    @Override
     public void close() {
         delegate.close();
     }

@@ -11,17 +11,17 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bounds the heap that a snapshot transfer allocates. Each side needs one array per piece. */
+/** Bounds the heap that a snapshot transfer allocates. A piece on the heap would cost one byte per byte. */
 class SnapshotCostTest {
 
     private static final int MEBIBYTES = 32;
     private static final int BLOCKS_MAX = 3;
     private static final String ALLOCATED = "bytes allocated per transferred byte";
-    private static final Bound SENDER = new Bound("snapshot, sender", ALLOCATED, 1.35, "SnapshotFiles.read");
-    private static final Bound RECEIVER = new Bound("snapshot, receiver", ALLOCATED, 1.35, "IncomingSnapshot.write");
+    private static final Bound SENDER = new Bound("snapshot, sender", ALLOCATED, 0.06, "SnapshotTasks.serve");
+    private static final Bound RECEIVER = new Bound("snapshot, receiver", ALLOCATED, 0.06, "InboundConnection.lend");
 
     @Test
-    void eachSideAllocatesAPieceOnce(@TempDir Path directory) throws IOException {
+    void neitherSideAllocatesThePieces(@TempDir Path directory) throws IOException {
         ResourceLeakDetector.Level level = ResourceLeakDetector.getLevel();
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED); // its records would count
         try (var sender = new SnapshotSender(directory, MEBIBYTES, BLOCKS_MAX)) {

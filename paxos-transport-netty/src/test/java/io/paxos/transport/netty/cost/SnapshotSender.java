@@ -5,8 +5,10 @@ import io.paxos.NodeBuilder;
 import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
+import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
+import io.paxos.transport.Transport;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.Ports;
@@ -30,13 +32,20 @@ import java.util.concurrent.TimeUnit;
 final class SnapshotSender implements Closeable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    static final ClusterId CLUSTER = new ClusterId("transfer");
     private static final String LOOPBACK = "127.0.0.1";
-    private static final NodeId VOTER = new NodeId(1);
-    private static final int BLOCK_BYTES = 64 << 10;
+    static final NodeId VOTER = new NodeId(1);
+    static final int BLOCK_BYTES = 64 << 10;
 
-    private static final class Padding implements StateMachine {
+    /** Builds the transport of a node, whose addresses are already set. */
+    @FunctionalInterface
+    interface Transports {
+        Transport build(NodeId node, NettyTransportBuilder builder) throws IOException;
+    }
+
+    static final class Padding implements StateMachine {
         private final CompletableFuture<Long> transferNanos = new CompletableFuture<>();
-        private volatile int blocks;
+        volatile int blocks;
 
         @Override
         public byte[] apply(Entry entry) {
@@ -73,11 +82,17 @@ final class SnapshotSender implements Closeable {
     }
 
     private final Path directory;
+    private final Transports transports;
     private final Map<NodeId, Integer> ports = new TreeMap<>();
     private final PaxosNode voter;
     private int startedNodes = 1;
 
     SnapshotSender(Path directory, int mebibytes, int learners) throws IOException {
+        this(directory, mebibytes, learners, (node, builder) -> builder.build());
+    }
+
+    SnapshotSender(Path directory, int mebibytes, int learners, Transports transports) throws IOException {
+        this.transports = transports;
         this.directory = directory;
         for (int number = 1; number <= 1 + learners; number++) {
             ports.put(new NodeId(number), Ports.free());
@@ -100,14 +115,18 @@ final class SnapshotSender implements Closeable {
             }
         });
         return PaxosNode.builder()
-                .cluster("transfer")
+                .cluster(CLUSTER)
                 .node(id)
                 .voters(VOTER)
                 .learners(ports.keySet().stream().skip(1).toList())
                 .directory(directory.resolve(id.toString()))
                 .formatIfEmpty(true)
-                .transport(transport.build())
+                .transport(transports.build(id, transport))
                 .stateMachine(machine);
+    }
+
+    PaxosNode startLearner(Padding state) throws IOException {
+        return builder(new NodeId(++startedNodes), state).start();
     }
 
     /**
@@ -118,7 +137,7 @@ final class SnapshotSender implements Closeable {
      */
     Duration transfer(Runnable beforeStop) throws IOException {
         Padding state = new Padding();
-        PaxosNode learner = builder(new NodeId(++startedNodes), state).start();
+        PaxosNode learner = startLearner(state);
         try (learner) {
             long nanos = state.transferNanos
                     .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)

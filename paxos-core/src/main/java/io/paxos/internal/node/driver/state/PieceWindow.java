@@ -108,7 +108,9 @@ final class PieceWindow {
             repeatLost(request.atMillis(), nowMillis);
         }
         pace.onPiece(piece.piece().length(), nowMillis);
-        arrivedPieces.put(piece.offset(), piece.piece());
+        Value value = piece.piece();
+        // Borrowed memory is valid only during this call, so a piece that must wait for an earlier one uses the heap.
+        arrivedPieces.put(piece.offset(), piece.offset() == nextWriteOffset ? value : Value.of(value.bytes()));
         int missingBytes = request.length() - piece.piece().length();
         if (missingBytes > 0) {
             pace.onShortPiece(piece.piece().length());

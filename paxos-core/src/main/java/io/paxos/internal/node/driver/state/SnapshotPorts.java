@@ -61,7 +61,7 @@ public interface SnapshotPorts {
 
     /**
      * Appends a piece, and then calls {@link SnapshotCoordinator#onStored} or
-     * {@link SnapshotCoordinator#onStoreFailed}.
+     * {@link SnapshotCoordinator#onStoreFailed}. A borrowed piece is valid only during the call.
      */
     void store(SnapshotId id, long offset, Value piece);
 

@@ -78,7 +78,7 @@ final class AskedOfSnapshots implements SnapshotPorts {
 
     @Override
     public void store(SnapshotId id, long offset, Value piece) {
-        asked.add("store " + id + " at " + offset + ", " + piece.length());
+        asked.add("store " + id + " at " + offset + ", " + piece.buffer().remaining());
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.message.Message.SnapshotRequest;
+import io.paxos.model.CountedMemory;
 import io.paxos.model.NodeId;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
@@ -94,6 +95,16 @@ class SnapshotFetchTest {
         assertEquals(List.of(), takeAsked(), "it is not stored yet");
         fetch.stored(TEN, 1_000, 4);
         assertEquals(List.of(3_000L), offsets(takeAsked()));
+    }
+
+    @Test
+    void aPieceThatWaitsForAnEarlierOneOutlivesItsMemory() {
+        List<Asked> first = begun();
+        var memory = new CountedMemory(1_000);
+        fetch.onPiece(B, new SnapshotPiece(first.get(1).request().nonce(), TEN, 1_000, Value.borrow(memory)), 3);
+        memory.release();
+        fetch.onPiece(B, piece(first.get(0), TEN), 3);
+        assertEquals(List.of("store " + TEN + " at 0, 1000", "store " + TEN + " at 1000, 1000"), ports.take());
     }
 
     @Test

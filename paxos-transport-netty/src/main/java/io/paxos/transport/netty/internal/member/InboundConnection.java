@@ -12,6 +12,7 @@ import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
+import io.paxos.model.PieceMemory;
 import io.paxos.transport.netty.ConnectionSecurity;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +43,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Memory grows only with bytes that have arrived, never with an announced length. Before the hello, the limit is 4
  * KiB plus one socket read. After the hello, it is one frame plus one socket read. The node's
- * {@linkplain TransportContext#receiver receiver} gets decoded frames, never buffers.
+ * {@linkplain TransportContext#receiver receiver} gets decoded frames. Only a snapshot piece can use a buffer, which
+ * comes from the {@link PiecePool}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class InboundConnection extends ByteToMessageDecoder implements PeerRegistry.AdmittedConnection {
@@ -89,6 +92,11 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
 
     /** Decoded frames of the current socket read. The receiver gets them in one call. */
     private List<Frame> decodedFrames = new ArrayList<>();
+
+    /** The memory of the pieces that were decoded since the last delivery. */
+    private final List<PieceMemory> decodedPieces = new ArrayList<>();
+
+    private final IntFunction<PieceMemory> lender = this::lend;
 
     private volatile long lastReadNanos = System.nanoTime();
     private final BacklogDetector backlog = new BacklogDetector();
@@ -306,11 +314,24 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         local.metrics().bytesReceived.add(length);
     }
 
-    private static List<Frame> decodeKnown(ByteBuffer bytes) {
+    private List<Frame> decodeKnown(ByteBuffer bytes) {
         if (FrameCodec.isBundle(bytes)) {
             return FrameCodec.decodeBundle(bytes);
         }
-        return FrameCodec.hasKnownKind(bytes) ? List.of(FrameCodec.decode(bytes)) : List.of();
+        return FrameCodec.hasKnownKind(bytes) ? List.of(FrameCodec.decode(bytes, lender)) : List.of();
+    }
+
+    private @Nullable PieceMemory lend(int length) {
+        PieceMemory memory = local.pieces().allocate(length);
+        if (memory != null) {
+            decodedPieces.add(memory);
+        }
+        return memory;
+    }
+
+    private void releasePieces() {
+        decodedPieces.forEach(PieceMemory::release);
+        decodedPieces.clear();
     }
 
     private void deliver(ChannelHandlerContext ctx) {
@@ -330,6 +351,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
                     thrown);
             close(ctx);
         }
+        releasePieces();
     }
 
     @Override
@@ -421,6 +443,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         state = State.CLOSED;
         stopWaitingForHello(ctx);
         EventLoops.cancel(receiptTimer);
+        releasePieces();
         HandshakeInfo closedPeer = peer;
         if (closedPeer != null) {
             local.registry().onConnectionClosed(closedPeer.self().node(), this);

@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.paxos.internal.base.HeldPieces;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
@@ -73,6 +74,10 @@ public final class OutboundLink implements PeerConnector.Listener {
     private final EventLoop loop;
     private final PeerConnector connector;
     private final AtomicLong bytesInFlight = new AtomicLong();
+
+    /** The borrowed pieces of the frames that are not in the channel yet. */
+    private final HeldPieces pieces = new HeldPieces();
+
     private volatile @Nullable OpenConnection open;
     private volatile int frameVersion = FrameCodec.VERSION;
 
@@ -115,7 +120,8 @@ public final class OutboundLink implements PeerConnector.Listener {
         OpenConnection connection = open;
         int bytes = connection == null ? 0 : encodedLength(frame);
         FramePriority priority = FramePriority.of(frame.message(), bytes);
-        if (connection == null || !connection.supports(frame) || !fits(bytes, priority, connection)) {
+        boolean isSendable = connection != null && connection.supports(frame) && fits(bytes, priority, connection);
+        if (!isSendable || !pieces.tryHold(HeldPieces.memoryOf(frame))) {
             local.metrics().framesDropped.increment();
             return;
         }
@@ -230,6 +236,7 @@ public final class OutboundLink implements PeerConnector.Listener {
 
     void close() {
         connector.close();
+        pieces.close();
     }
 
     // ---- the event loop ----
@@ -301,7 +308,7 @@ public final class OutboundLink implements PeerConnector.Listener {
                 && !bulk.isEmpty()
                 && bulk.waitingBytes() + frame.bytes() > local.limits().peerBudgetBytesMax() / 4 * 3;
         if (isSurplus) {
-            drop(1, frame.bytes());
+            drop(List.of(frame));
         } else {
             bulk.add(frame);
         }
@@ -310,7 +317,8 @@ public final class OutboundLink implements PeerConnector.Listener {
     private void writeNext(Channel channel, SendQueue sendQueue) {
         if (!sendQueue.isEmpty()) {
             for (Outgoing frame : sendQueue.takeWritable()) {
-                write(channel, List.of(frame), frame.bytes(), sendQueue, frame.bytes());
+                Runnable write = () -> write(channel, List.of(frame), frame.bytes(), sendQueue, frame.bytes());
+                pieces.consume(HeldPieces.memoryOf(frame.frame()), write);
             }
         }
     }
@@ -332,10 +340,16 @@ public final class OutboundLink implements PeerConnector.Listener {
         ByteBuf buffer = Unpooled.EMPTY_BUFFER;
         int encodedFrames;
         try {
-            buffer = local.allocator().directBuffer(bytes, bytes);
-            ByteBuffer out = buffer.internalNioBuffer(0, bytes);
-            encodedFrames = FrameBundles.encode(frames, bundleBytesMax, out);
-            buffer.writerIndex(bytes - out.remaining());
+            Frame first = frames.get(0).frame();
+            if (HeldPieces.memoryOf(first) instanceof PiecePool.PooledPiece piece) { // bulk frames are written alone
+                buffer = piece.encode(first);
+                encodedFrames = 1;
+            } else {
+                buffer = local.allocator().directBuffer(bytes, bytes);
+                ByteBuffer out = buffer.internalNioBuffer(0, bytes);
+                encodedFrames = FrameBundles.encode(frames, bundleBytesMax, out);
+                buffer.writerIndex(bytes - out.remaining());
+            }
         } catch (RuntimeException | OutOfMemoryError failed) {
             buffer.release();
             // Netty reports exhausted direct memory as OutOfMemoryError. Treat it like a full budget.
@@ -370,6 +384,7 @@ public final class OutboundLink implements PeerConnector.Listener {
         long bytes = 0;
         for (Outgoing outgoing : frames) {
             bytes += outgoing.bytes();
+            pieces.consume(HeldPieces.memoryOf(outgoing.frame()), () -> {});
         }
         drop(frames.size(), bytes);
     }

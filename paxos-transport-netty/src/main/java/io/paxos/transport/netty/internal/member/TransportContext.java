@@ -31,6 +31,7 @@ public record TransportContext(
         TransportMetrics metrics,
         RateLimitedLog warnings,
         ByteBufAllocator allocator,
+        PiecePool pieces,
         Sockets sockets,
         @Nullable MemberTls tls) {
 

@@ -81,6 +81,7 @@ public final class Fixtures {
                 new TransportMetrics(),
                 warnings,
                 UnpooledByteBufAllocator.DEFAULT,
+                new PiecePool(UnpooledByteBufAllocator.DEFAULT),
                 Sockets.NIO,
                 null);
     }

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.cost;
+
+import static io.paxos.transport.netty.internal.member.Fixtures.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.paxos.PaxosHost;
+import io.paxos.PaxosNode;
+import io.paxos.message.Frame;
+import io.paxos.message.Message.SnapshotPiece;
+import io.paxos.model.Value;
+import io.paxos.transport.Transport;
+import io.paxos.transport.netty.DevelopmentCa;
+import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.NettyTransportBuilder;
+import io.paxos.transport.netty.Ports;
+import io.paxos.transport.netty.internal.member.Fixtures;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Transfers snapshots over real sockets. Each test ends with all direct memory released. */
+@Timeout(120)
+class BorrowedPiecesTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int MEBIBYTES = 2;
+
+    private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
+    private final List<SnapshotPiece> sent = new CopyOnWriteArrayList<>();
+    private volatile Predicate<SnapshotPiece> drops = piece -> false;
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void allMemoryIsReleased() {
+        until("no direct memory is in use", () -> allocator.metric().usedDirectMemory() == 0);
+    }
+
+    /** @param declares whether the wrapper declares that it keeps no frame, or just forwards that call too */
+    private Transport wrap(NettyTransportBuilder builder, boolean declares) {
+        Transport netty = builder.allocator(allocator).build();
+        InvocationHandler calls = (proxy, method, arguments) -> {
+            if (declares && method.getName().equals("passesFramesTo")) {
+                return Optional.of(netty);
+            }
+            if (method.getName().equals("send") && ((Frame) arguments[1]).message() instanceof SnapshotPiece piece) {
+                sent.add(piece);
+                if (drops.test(piece)) {
+                    return null;
+                }
+            }
+            return method.invoke(netty, arguments);
+        };
+        return (Transport) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Transport.class}, calls);
+    }
+
+    private SnapshotSender newSender() throws IOException {
+        return new SnapshotSender(directory, MEBIBYTES, 1, (node, builder) -> wrap(builder, true));
+    }
+
+    private void assertSnapshotWasBorrowed() {
+        long bytes = sent.stream()
+                .filter(piece -> piece.piece().memory() != null)
+                .mapToLong(piece -> piece.piece().length())
+                .sum();
+        assertTrue(bytes >= MEBIBYTES << 20, () -> bytes + " bytes were borrowed in " + sent);
+    }
+
+    @Test
+    void borrowedPiecesPassTls() throws IOException {
+        DevelopmentCa ca = DevelopmentCa.create();
+        SnapshotSender.Transports withTls = (node, builder) ->
+                wrap(builder.tls(ca.issue(directory.resolve("tls-" + node), SnapshotSender.CLUSTER, node)), true);
+        try (var sender = new SnapshotSender(directory, MEBIBYTES, 1, withTls)) {
+            sender.transfer(() -> {});
+        }
+        assertSnapshotWasBorrowed();
+    }
+
+    @Test
+    void anUnknownWrapperMayKeepItsPieces() throws IOException {
+        try (var sender = new SnapshotSender(directory, MEBIBYTES, 1, (node, builder) -> wrap(builder, false))) {
+            sender.transfer(() -> {});
+        }
+        assertFalse(sent.isEmpty());
+        for (SnapshotPiece piece : sent) {
+            assertNull(piece.piece().memory());
+            assertEquals(Value.of(piece.piece().bytes()), piece.piece());
+        }
+    }
+
+    @Test
+    void piecesAfterALostOneWaitForItsRepetition() throws IOException {
+        var hasDropped = new AtomicBoolean();
+        drops = piece -> piece.offset() > 1 << 19 && !hasDropped.getAndSet(true);
+        try (SnapshotSender sender = newSender()) {
+            sender.transfer(() -> {});
+        }
+        assertTrue(hasDropped.get());
+        assertSnapshotWasBorrowed();
+    }
+
+    @Test
+    void bothNodesStopDuringATransfer() throws IOException {
+        drops = piece -> piece.offset() + piece.piece().length() == piece.id().bytes();
+        try (SnapshotSender sender = newSender()) {
+            PaxosNode learner = sender.startLearner(new SnapshotSender.Padding());
+            try (learner) {
+                until("pieces are in flight", () -> sent.size() > 3);
+            }
+        }
+    }
+
+    @Test
+    void theReceiverRefusesAFileThatIsDamagedOnTheSender() throws Exception {
+        Class<?> worker = Class.forName("io.paxos.internal.node.runtime.SnapshotWorker");
+        var warnings = Fixtures.listenTo(worker);
+        try (SnapshotSender sender = newSender()) {
+            byte[] bytes = Files.readAllBytes(newestSnapshot());
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(newestSnapshot(), bytes, StandardOpenOption.WRITE);
+            try (PaxosNode learner = sender.startLearner(new SnapshotSender.Padding())) {
+                until(
+                        "the receiver reports it",
+                        () -> Fixtures.lines(warnings).toString().contains("match its checksum"));
+                assertEquals(0, learner.status().applied());
+            }
+        } finally {
+            Fixtures.stopListening(worker, warnings);
+        }
+    }
+
+    @Test
+    void aFileThatEndsEarlyIsAnsweredLikeAMissingOne() throws IOException {
+        try (SnapshotSender sender = newSender()) {
+            byte[] bytes = Files.readAllBytes(newestSnapshot());
+            Files.write(newestSnapshot(), Arrays.copyOf(bytes, bytes.length / 4));
+            try (PaxosNode learner = sender.startLearner(new SnapshotSender.Padding())) {
+                until("a read fails", () -> sent.stream()
+                        .anyMatch(piece -> piece.id().isNone()));
+                assertEquals(0, learner.status().applied());
+            }
+        }
+    }
+
+    private Path newestSnapshot() throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve(SnapshotSender.VOTER.toString()))) {
+            return files.filter(file -> file.toString().endsWith(".snap"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
+    }
+
+    @Test
+    void aGroupMovesToAnotherHostInBorrowedPieces() throws Exception {
+        String peers = "n1=127.0.0.1:" + Ports.free() + ",n2=127.0.0.1:" + Ports.free();
+        try (var first = startHost("n1", peers);
+                var second = startHost("n2", peers)) {
+            first.awaitReady(TIMEOUT);
+            assertTrue(second.awaitSettled(TIMEOUT));
+            var source = first.group(1).isPresent() ? first : second;
+            var target = first.group(1).isPresent() ? second : first;
+            PaxosNode replica = source.group(1).orElseThrow().node();
+            while (replica.status().floor() == 0) {
+                replica.submitAndWait(new byte[1], TIMEOUT);
+                replica.snapshot().join();
+            }
+            source.moveGroup(1, List.of(target.node()), TIMEOUT).join();
+            long floor = replica.status().floor();
+            until("the target has the state", () -> target.group(1)
+                    .filter(group -> group.node().status().applied() > floor)
+                    .isPresent());
+        }
+        assertSnapshotWasBorrowed();
+    }
+
+    private PaxosHost<SnapshotSender.Padding> startHost(String name, String peers) {
+        return PaxosHost.builder(group -> {
+                    var state = new SnapshotSender.Padding();
+                    state.blocks = (MEBIBYTES << 20) / SnapshotSender.BLOCK_BYTES;
+                    return state;
+                })
+                .cluster(SnapshotSender.CLUSTER)
+                .node(name)
+                .hosts("n1", "n2")
+                .groups(1)
+                .replicas(1)
+                .directory(directory.resolve(name))
+                .formatIfEmpty(true)
+                .transport(wrap(NettyTransport.builder().peers(peers), true))
+                .start();
+    }
+}
