@@ -93,11 +93,13 @@ final class TransferFileCostTest {
         opens = 0;
         closes = 0;
         ByteBuffer halves = ByteBuffer.allocate(STATE.length);
-        halves.put(checkpoint.bytes(STATE.length / 2, STATE.length / 2));
+        checkpoint.readBytes(STATE.length / 2, halves.slice(0, STATE.length / 2));
         assertEquals(1, opens);
-        halves.put(checkpoint.bytes(STATE.length, STATE.length / 2));
+        checkpoint.readBytes(STATE.length, halves.slice(STATE.length / 2, STATE.length / 2));
         assertEquals(3, opens, "the second piece ends in the second file");
         assertEquals(3, closes);
-        assertArrayEquals(halves.array(), checkpoint.bytes(STATE.length / 2, STATE.length));
+        ByteBuffer whole = ByteBuffer.allocate(STATE.length);
+        checkpoint.readBytes(STATE.length / 2, whole);
+        assertArrayEquals(halves.array(), whole.array());
     }
 }
