@@ -336,7 +336,9 @@ public final class HostBuilder<M extends StateMachine> {
     /**
      * Sets after how long without a command or a read a replica becomes <em>dormant</em>, up to 30 minutes. The
      * default is 10 minutes, and zero keeps all replicas running. A dormant replica has no node and no state machine,
-     * and a restart of the host does not read it. The next request starts it, and waits for an election.
+     * and a restart of the host does not read it. The next request starts it, and waits for an election. The
+     * factory of state machines is then called again, so it must not block. The host closes a store, but only drops a
+     * state machine in memory. A time below two election timeouts acts like two.
      *
      * <p>A host with fewer than 32 replicas, or with {@linkplain #whileLeading(BiFunction) leader tasks}, keeps all
      * running. These replicas keep running too:
@@ -344,7 +346,8 @@ public final class HostBuilder<M extends StateMachine> {
      * <ul>
      *   <li>Those that {@link PaxosHost#group} or {@link PaxosHost#groups} has returned.
      *   <li>Those that a connected remote client has used, and those with a {@link NodeListener}.
-     *   <li>Those with a hold, a watch, a learner, a lock, a message or a transaction, and those that move or split.
+     *   <li>Those with a hold, a watch, an open read, a leader task or a backup in progress. A consumer sets holds.
+     *   <li>Those with a learner, a lock, a message or a transaction, and those that move or split.
      *   <li>Those whose start would read over 4 MiB or replay over 10,000 slots, and those with a damaged log.
      *   <li>A leader, while one of its followers runs, and a pinned group, until its first host leads.
      * </ul>
@@ -353,7 +356,7 @@ public final class HostBuilder<M extends StateMachine> {
      * {@link StateMachine#release}, it starts all replicas before it is ready.
      */
     public HostBuilder<M> dormantAfter(Duration unused) {
-        this.dormantAfter = unused;
+        this.dormantAfter = Objects.requireNonNull(unused, "dormantAfter");
         return this;
     }
 

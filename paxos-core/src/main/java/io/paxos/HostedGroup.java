@@ -5,8 +5,9 @@ import io.paxos.model.HashSlotRange;
 import java.util.List;
 
 /**
- * One start of a group's replica on this host. After a move or a restart of the replica, its node refuses all calls.
- * So look the group up for each use, with {@link PaxosHost#group} or {@link PaxosHost#wakeGroup}.
+ * One start of a group's replica on this host. After the replica has moved, restarted or become dormant, its node
+ * refuses all calls, and its state machine is outdated. So look the group up for each use, with {@link PaxosHost#group}
+ * or {@link PaxosHost#wakeGroup}.
  *
  * <p>If the replica moves away, the outcomes of its open commands are unknown. Commands sent through {@link
  * PaxosHost#log} continue on another replica. A replica ignores {@link StateMachine#appliesQuickly}, so that a hanging

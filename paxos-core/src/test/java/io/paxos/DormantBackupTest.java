@@ -8,13 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Only a running store can make the checkpoint that its backup needs. */
+/** A backup needs running replicas. For example, only a running store can make a checkpoint. */
 @Timeout(180)
 class DormantBackupTest {
     private volatile PaxosHost<SumStore> host;
@@ -46,6 +49,39 @@ class DormantBackupTest {
 
             assertEquals(GROUPS, report.coveredGroups().size());
             assertEquals(GROUPS, checkpointed.size());
+        }
+    }
+
+    @Test
+    void aConsistentBackupWakesItsSourcesAndKeepsThemRunning(@TempDir Path home) throws Exception {
+        HostBuilder<Accounts> builder = DormantRestartsTest.builder(home.resolve("n1"), group -> new Accounts())
+                .commitTime(true)
+                .dormantAfter(Duration.ofMillis(500));
+        try (PaxosHost<Accounts> started = DormantRestartsTest.start(builder)) {
+            eventually(
+                    "all are dormant", () -> Internals.dormantGroupsOf(started).size() == GROUPS);
+            List<String> warnings = new ArrayList<>();
+
+            BackupReport report = started.backupConsistently(home.resolve("backup"), new BackupListener() {
+                @Override
+                public void groupBegins(int group) {
+                    if (group == 1) {
+                        LockSupport.parkNanos(Duration.ofSeconds(2).toNanos()); // A slow copy.
+                        assertEquals(List.of(), Internals.dormantGroupsOf(started));
+                    }
+                }
+
+                @Override
+                public void warning(String text) {
+                    warnings.add(text);
+                }
+            });
+
+            assertEquals(List.of(), warnings);
+            assertEquals(GROUPS, report.coveredGroups().size());
+            eventually(
+                    "all are dormant again",
+                    () -> Internals.dormantGroupsOf(started).size() == GROUPS);
         }
     }
 }

@@ -165,6 +165,9 @@ class DormantReplicasTest {
         List<NodeId> target = hosts.host(1).layout().group(5).orElseThrow().target();
         PaxosHost<Accounts> follower = hosts.host(target.get(1).number());
         HostedGroup<Accounts> replica = follower.group(5).orElseThrow();
+        // Without the pin, the planned host could take over the leadership later, and so cause an election.
+        follower.moveGroup(5, target, TIMEOUT).join();
+        eventually("the first host leads", () -> replica.node().leader().equals(Optional.of(target.get(0))));
         assertEquals(
                 5,
                 balanceIn(replica.node()

@@ -43,6 +43,11 @@ record HostRelayPorts<N extends HostedNode>(HostCore<N> core, HostPlatform<N> pl
     }
 
     @Override
+    public boolean isDormant(int group) {
+        return core.dormant().contains(group);
+    }
+
+    @Override
     public RelayMachine machine(int group) {
         return platform.relayMachineOf(group);
     }

@@ -87,6 +87,12 @@ public final class ServedBackup {
         return snapshot;
     }
 
+    /** Returns whether a backup may still need this start of the replica. */
+    public synchronized boolean isLeased() {
+        long nowMillis = RelayThread.nowMillis();
+        return leases.values().stream().anyMatch(lease -> lease.endMillis > nowMillis);
+    }
+
     /** See {@link ReplicaCall#keepForBackup}. */
     public synchronized void keep(long backup, Duration lease) {
         Lease known = leases.get(backup);

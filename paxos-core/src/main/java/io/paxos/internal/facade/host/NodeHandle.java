@@ -158,7 +158,8 @@ public record NodeHandle<M extends StateMachine>(
 
     @Override
     public boolean hasDuty() {
-        return runtime().isWatched()
+        return runtime().hasWaitingCallers()
+                || node.servedBackup.isLeased()
                 || node.gateway.hasRemoteClients()
                 || !node.configuration().listener().equals(ListenerPair.NONE) // It may run work on the leader.
                 || !node.rules().exchange().isEmpty()

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Closes unused replicas, and starts the {@link DormantReplicas} that are needed. Used only by the agent's thread.
  *
- * <p>A replica with a duty stays running: a hold, a watch, a lock, a message, a transaction, a move or a split. So a
- * dormant one has no deadline. Its sessions expire in the first slot after its start. A leader closes last, because
- * a running follower would elect another one.
+ * <p>A replica with a duty stays running: a hold, a waiting caller, a lock, a message, a backup, a move or a split.
+ * So a dormant one has no deadline. Its sessions expire in the first slot after its start. A leader closes last,
+ * because a running follower would elect another one.
  */
 final class DormancySteps {
     /** Each step of the agent inspects this many replicas in turn. */

@@ -142,6 +142,8 @@ final class OpenCalls {
         if (failed.call.host().isNone()) {
             failed.choice.onFailed(host, reason, nowMillis);
             schedule(failed, nowMillis);
+        } else if (reason.equals(RelayServer.WAKING)) {
+            schedule(failed, nowMillis + parts.settings().retryMillis());
         } else {
             end(failed, new RelayCall.Unanswered(host + ": " + reason));
         }

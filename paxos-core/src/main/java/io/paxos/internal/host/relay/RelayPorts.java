@@ -22,6 +22,9 @@ public interface RelayPorts {
     @Nullable
     RelayTarget replica(int group);
 
+    /** Returns whether the group's replica is dormant, or has not finished its start after that. */
+    boolean isDormant(int group);
+
     RelayMachine machine(int group);
 
     boolean isReachable(NodeId host);

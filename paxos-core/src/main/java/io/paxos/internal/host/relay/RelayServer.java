@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /** Passes the messages of one calling host to this host's replicas, and returns their answers. */
 final class RelayServer {
 
+    /** The reason for which a call that needs this very host is repeated. */
+    static final String WAKING = "its replica is waking";
+
     private final RelayPorts ports;
     private final Consumer<RelayMessage> answers;
     private final TreeMap<Long, ServedLink> links = new TreeMap<>();
@@ -53,9 +56,13 @@ final class RelayServer {
 
     /** Returns the replica of this log, or answers that there is none. */
     private @Nullable RelayTarget find(long id, int group, FoundingId founding) {
-        RelayTarget replica = group < 1 || group > PlacementSettings.GROUP_NUMBER_MAX ? null : ports.replica(group);
+        boolean isValid = group >= 1 && group <= PlacementSettings.GROUP_NUMBER_MAX;
+        // The replica may finish its start, or begin to close, during the lookup.
+        boolean wasDormant = isValid && ports.isDormant(group);
+        RelayTarget replica = isValid ? ports.replica(group) : null;
         if (replica == null || !replica.founding().equals(founding)) {
-            answers.accept(new Ended(id, "its replica does not run"));
+            boolean isWaking = replica == null && isValid && (wasDormant || ports.isDormant(group));
+            answers.accept(new Ended(id, isWaking ? WAKING : "its replica does not run"));
             return null;
         }
         return replica;

@@ -144,7 +144,10 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
         nowMillis = atMillis;
         session.tick(atMillis);
         if (atMillis >= joinDeadlineMillis) {
-            leaveHome(hasJoined ? "this host's state machine does not report its release" : "it does not answer");
+            leaveHome(
+                    hasJoined
+                            ? "it waits for the state machine on " + parts.self() + " to report its release"
+                            : "it does not answer");
         }
     }
 

@@ -663,9 +663,9 @@ public final class NodeRuntime {
         shutdown.awaitCompletion();
     }
 
-    /** Returns whether a caller watches the applied slots. */
-    public boolean isWatched() {
-        return applyWorker.isWatched();
+    /** Returns whether a watch, an open read or a leader task would end with this node. */
+    public boolean hasWaitingCallers() {
+        return applyWorker.isWatched() || !reads.isEmpty() || !leaderTasks().isEmpty();
     }
 
     /** Returns whether the node has stopped because its directory is a copy. */

@@ -107,6 +107,10 @@ public final class LeaderTasks implements StatusObserver {
         return () -> update(() -> runner.removed = true);
     }
 
+    public boolean isEmpty() {
+        return runners.isEmpty();
+    }
+
     /** Ends the periods while the condition holds. Call it before the first status, whose thread checks it. */
     public void pauseWhile(BooleanSupplier condition) {
         mustPause = condition;

@@ -46,6 +46,10 @@ public final class OpenReads {
         return ticket;
     }
 
+    public boolean isEmpty() {
+        return open.isEmpty();
+    }
+
     /** Fails all open reads. */
     public void failAll(ReadFailure failure) {
         for (Ticket ticket : List.copyOf(open)) {
