@@ -26,6 +26,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.ReferenceCountUtil;
 import io.paxos.message.Frame;
 import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.internal.connect.SharedLoops;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -62,6 +63,11 @@ class OutboundLinkTest {
     void close() throws IOException {
         node.close();
         peer.close();
+    }
+
+    /** With epoll, the transport's public group has threads of its own. */
+    private EventLoop linkLoop() {
+        return SharedLoops.unwrap(node.eventLoopGroup()).next();
     }
 
     private void print(Frame frame) {
@@ -169,7 +175,7 @@ class OutboundLinkTest {
 
     @Test
     void flushOnTheEventLoopSendsImmediately() throws Exception {
-        node.eventLoopGroup()
+        linkLoop()
                 .submit(() -> {
                     print(heartbeat(1, 1, 1));
                     assertEquals(1, node.counters().framesSent());
@@ -182,7 +188,7 @@ class OutboundLinkTest {
     void twoFlushesOneOfThemOnTheLoopLeaveInOrder() throws Exception {
         CountDownLatch onLoop = new CountDownLatch(1);
         CountDownLatch flushed = new CountDownLatch(1);
-        var said = node.eventLoopGroup().submit(() -> {
+        var said = linkLoop().submit(() -> {
             onLoop.countDown();
             assertTrue(flushed.await(30, TimeUnit.SECONDS));
             print(heartbeat(1, 1, 2));
