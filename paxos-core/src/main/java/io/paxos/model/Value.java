@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Bytes and checksum then stay unchanged on the wire and on every disk.
  *
  * <p>The value takes ownership of its array, which must not be modified afterwards. {@link #bytes()} returns that array
- * without copying it. A snapshot piece can use borrowed memory instead; see {@code Transport.passesFramesTo()}.
+ * without copying it. Inside the library, a snapshot piece can use borrowed memory instead. A transport of the
+ * application never gets such a value.
  */
 public final class Value {
 

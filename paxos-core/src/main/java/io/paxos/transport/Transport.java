@@ -221,15 +221,6 @@ public interface Transport extends AutoCloseable {
         throw new UnsupportedOperationException(getClass().getName() + " cannot carry groups; implement carryGroups()");
     }
 
-    /**
-     * Returns the wrapped transport, if this one uses each frame only during the call that passes it. That includes the
-     * calls of the {@link Receiver}. It may drop frames. A wrapped Netty transport then keeps snapshot pieces outside
-     * the heap, and reuses their memory. With the default, a transport may keep any frame. Must not block.
-     */
-    default Optional<Transport> passesFramesTo() {
-        return Optional.empty();
-    }
-
     /** Stops delivery and releases sockets and threads within a few seconds. Idempotent. */
     @Override
     void close();

@@ -9,6 +9,8 @@ import java.util.function.IntFunction;
  *
  * <p>No call transfers a reference. A caller keeps its own reference until the call returns, and then releases it. So
  * any code may drop a frame. Code that queues a piece uses {@link HeldPieces}, or copies it to the heap.
+ *
+ * <p>A wrapper implements this interface only if it keeps no frame. An application's wrapper thus gets heap pieces.
  */
 public interface PieceLender {
 
@@ -19,4 +21,9 @@ public interface PieceLender {
      *     the heap
      */
     IntFunction<PieceMemory> lendPieces();
+
+    /** Implements {@link #lendPieces} for a wrapper of this transport. */
+    static IntFunction<PieceMemory> lendFrom(Object wrapped) {
+        return wrapped instanceof PieceLender lender ? lender.lendPieces() : length -> null;
+    }
 }

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.link;
 
+import io.paxos.internal.base.PieceLender;
 import io.paxos.model.NodeId;
+import io.paxos.model.PieceMemory;
 import io.paxos.transport.Transport;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.IntFunction;
 
 /** One group's view of the host's transport. */
-abstract sealed class SharedTransport implements Transport permits PlacementTransport, ReplicaTransport {
+abstract sealed class SharedTransport implements Transport, PieceLender permits PlacementTransport, ReplicaTransport {
     final Transport shared;
     final HostLinks links;
 
@@ -53,7 +55,7 @@ abstract sealed class SharedTransport implements Transport permits PlacementTran
     }
 
     @Override
-    public final Optional<Transport> passesFramesTo() {
-        return Optional.of(shared);
+    public final IntFunction<PieceMemory> lendPieces() {
+        return PieceLender.lendFrom(shared);
     }
 }

@@ -47,7 +47,6 @@ import io.paxos.internal.node.work.NodeCore;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeLoad;
 import io.paxos.internal.node.work.NodeSeeds;
-import io.paxos.internal.node.work.SnapshotTasks;
 import io.paxos.internal.node.work.VolumeShare;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.DurableState;
@@ -55,7 +54,6 @@ import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
 import io.paxos.transport.Introduction;
-import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -190,16 +188,9 @@ public final class NodeRuntime {
         instruments.stalls().excuseSleepOf(environment.ticks());
         environment.limits().join(load);
         shutdown.runAtEnd(environment.limits()::leave);
-        borrowPieces(components.transport(), workers.tasks().snapshots());
-    }
-
-    /** Keeps snapshot pieces outside the heap, unless the transport or a wrapper of it may keep frames. */
-    private void borrowPieces(Transport transport, SnapshotTasks snapshots) {
-        if (transport instanceof PieceLender lender) {
-            snapshots.borrowFrom(lender);
+        if (components.transport() instanceof PieceLender lender) {
+            workers.tasks().snapshots().borrowFrom(lender);
             shutdown.runAtEnd(inbox::releasePieces);
-        } else {
-            transport.passesFramesTo().ifPresent(wrapped -> borrowPieces(wrapped, snapshots));
         }
     }
 

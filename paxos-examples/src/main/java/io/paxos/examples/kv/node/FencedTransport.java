@@ -2,9 +2,11 @@
 package io.paxos.examples.kv.node;
 
 import io.paxos.examples.kv.store.Keyspace;
+import io.paxos.internal.base.PieceLender;
 import io.paxos.message.Frame;
 import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
+import io.paxos.model.PieceMemory;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
 import io.paxos.transport.RestartHazard;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -24,7 +27,7 @@ import java.util.stream.Collectors;
  * that the first release does not know. This transport then sends nothing to such a member. The member has no leader
  * and refuses its clients, instead of serving an incomplete state. See {@link UpgradeGuard}.
  */
-record FencedTransport(Transport delegate, Keyspace keyspace) implements Transport {
+record FencedTransport(Transport delegate, Keyspace keyspace) implements Transport, PieceLender {
 
     /** A peer that supports this frame version can also apply extended operations. */
     static final int EXTENDED_FRAME_VERSION = 2;
@@ -155,8 +158,8 @@ record FencedTransport(Transport delegate, Keyspace keyspace) implements Transpo
     }
 
     @Override
-    public Optional<Transport> passesFramesTo() {
-        return Optional.of(delegate);
+    public IntFunction<PieceMemory> lendPieces() {
+        return PieceLender.lendFrom(delegate);
     }
 
     @Override

@@ -18,8 +18,10 @@ import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.StoreBound;
 import io.paxos.model.NodeId;
+import io.paxos.model.PieceMemory;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.Transport;
+import io.paxos.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -188,6 +190,17 @@ class NodeLogTest {
         for (Method method : Transport.class.getMethods()) {
             Method implementation = FencedTransport.class.getMethod(method.getName(), method.getParameterTypes());
             assertEquals(FencedTransport.class, implementation.getDeclaringClass(), method.getName());
+        }
+    }
+
+    @Test
+    void fenceLendsThePiecesOfItsTransport() {
+        try (Transport netty = NettyTransport.builder().peers("n1=127.0.0.1:1").build()) {
+            PieceMemory memory = new FencedTransport(netty, new KvStateMachine().keyspace())
+                    .lendPieces()
+                    .apply(100);
+            assertEquals(100, memory.length());
+            memory.release();
         }
     }
 

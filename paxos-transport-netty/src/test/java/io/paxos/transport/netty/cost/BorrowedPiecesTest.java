@@ -2,16 +2,26 @@
 package io.paxos.transport.netty.cost;
 
 import static io.paxos.transport.netty.internal.member.Fixtures.until;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.paxos.NodeStartException;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.StateMachine;
+import io.paxos.SumStore;
+import io.paxos.internal.base.PieceLender;
 import io.paxos.message.Frame;
 import io.paxos.message.Message.SnapshotPiece;
+import io.paxos.model.CountedMemory;
+import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
+import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.DevelopmentCa;
@@ -29,7 +39,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -58,13 +68,10 @@ class BorrowedPiecesTest {
         until("no direct memory is in use", () -> allocator.metric().usedDirectMemory() == 0);
     }
 
-    /** @param declares whether the wrapper declares that it keeps no frame, or just forwards that call too */
+    /** @param declares whether the wrapper declares that it keeps no frame */
     private Transport wrap(NettyTransportBuilder builder, boolean declares) {
         Transport netty = builder.allocator(allocator).build();
         InvocationHandler calls = (proxy, method, arguments) -> {
-            if (declares && method.getName().equals("passesFramesTo")) {
-                return Optional.of(netty);
-            }
             if (method.getName().equals("send") && ((Frame) arguments[1]).message() instanceof SnapshotPiece piece) {
                 sent.add(piece);
                 if (drops.test(piece)) {
@@ -73,7 +80,9 @@ class BorrowedPiecesTest {
             }
             return method.invoke(netty, arguments);
         };
-        return (Transport) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Transport.class}, calls);
+        Class<?>[] types =
+                declares ? new Class<?>[] {Transport.class, PieceLender.class} : new Class<?>[] {Transport.class};
+        return (Transport) Proxy.newProxyInstance(getClass().getClassLoader(), types, calls);
     }
 
     private SnapshotSender newSender() throws IOException {
@@ -165,12 +174,103 @@ class BorrowedPiecesTest {
         }
     }
 
+    @Test
+    void aFailedStartReleasesThePiecesThatHaveArrived() {
+        var memory = new CountedMemory(100);
+        var piece = new SnapshotPiece(1, new SnapshotId(9, 1_000, 5), 0, Value.borrow(memory));
+        Transport netty = wrap(NettyTransport.builder().peers("n1=127.0.0.1:1,n2=127.0.0.1:2"), true);
+        InvocationHandler calls = (proxy, method, arguments) -> {
+            if (method.getName().equals("start")) {
+                ((Transport.Receiver) arguments[1])
+                        .receive(new Frame(FoundingId.NONE, 0, Fixtures.member(2), 1, piece));
+                memory.release();
+                throw new IOException("planted");
+            }
+            return method.invoke(netty, arguments);
+        };
+        var failing = (Transport) Proxy.newProxyInstance(
+                getClass().getClassLoader(), netty.getClass().getInterfaces(), calls);
+
+        assertThrows(NodeStartException.class, () -> startNode("n1", failing, new SnapshotSender.Padding()));
+
+        until("the piece is released", () -> memory.references() == 0);
+    }
+
     private Path newestSnapshot() throws IOException {
         try (Stream<Path> files = Files.list(directory.resolve(SnapshotSender.VOTER.toString()))) {
             return files.filter(file -> file.toString().endsWith(".snap"))
                     .max(Comparator.naturalOrder())
                     .orElseThrow();
         }
+    }
+
+    /** Adds files to its checkpoints. Their bounds differ from those of the chunks and the pieces. */
+    private static final class PaddedStore extends SumStore {
+        private static final List<Integer> FILE_BYTES = List.of(0, 1, 70_001, MEBIBYTES << 20);
+        private volatile Path opened;
+
+        private static byte[] contentOf(int length) {
+            byte[] bytes = new byte[length];
+            new SplittableRandom(length).nextBytes(bytes);
+            return bytes;
+        }
+
+        @Override
+        public synchronized void open(Path store) throws IOException {
+            opened = store;
+            super.open(store);
+        }
+
+        @Override
+        public synchronized void checkpoint(Path emptyDirectory) throws IOException {
+            super.checkpoint(emptyDirectory);
+            for (int length : FILE_BYTES) {
+                Files.write(emptyDirectory.resolve("padding-" + length), contentOf(length));
+            }
+        }
+    }
+
+    @Test
+    void theCheckpointOfAStoreArrivesInBorrowedPieces() throws IOException {
+        String peers = "n1=127.0.0.1:" + Ports.free() + ",n2=127.0.0.1:" + Ports.free();
+        var copy = new PaddedStore();
+        try (PaxosNode voter = startNode("n1", peers, new PaddedStore())) {
+            voter.awaitReady(TIMEOUT);
+            until("the log is trimmed", () -> {
+                voter.submitAndWait(new byte[1], TIMEOUT);
+                return voter.status().floor() > 0;
+            });
+            long sum = SumStore.sumOf(voter.submitAndWait(new byte[1], TIMEOUT));
+            PaxosNode learner = startNode("n2", peers, copy);
+            try (learner) {
+                until("the learner has the state", () -> copy.sum() == sum);
+                for (int length : PaddedStore.FILE_BYTES) {
+                    assertArrayEquals(
+                            PaddedStore.contentOf(length),
+                            Files.readAllBytes(copy.opened.resolve("padding-" + length)));
+                }
+            }
+        }
+        assertSnapshotWasBorrowed();
+    }
+
+    private PaxosNode startNode(String name, String peers, StateMachine machine) {
+        return startNode(name, wrap(NettyTransport.builder().peers(peers), true), machine);
+    }
+
+    private PaxosNode startNode(String name, Transport transport, StateMachine machine) {
+        return PaxosNode.builder()
+                .cluster(SnapshotSender.CLUSTER)
+                .node(name)
+                .voters(SnapshotSender.VOTER)
+                .learners(List.of(new NodeId(2)))
+                .directory(directory.resolve(name))
+                .formatIfEmpty(true)
+                .transport(transport)
+                .stateMachine(machine)
+                .snapshotEverySlots(4)
+                .logRetainedBytes(0)
+                .start();
     }
 
     @Test

@@ -74,7 +74,7 @@ public final class PiecePool {
 
         @Override
         public ByteBuffer bytes() {
-            checkState(references.get() > 0, "a snapshot piece is released; see Transport.passesFramesTo()");
+            checkState(references.get() > 0, "a snapshot piece is used after its release");
             return buffer.nioBuffer(0, length);
         }
 

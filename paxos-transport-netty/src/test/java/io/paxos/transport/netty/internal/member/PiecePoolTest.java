@@ -152,6 +152,15 @@ class PiecePoolTest {
     }
 
     @Test
+    void aReceiverThatHasNotAskedToBorrowMayKeepItsPieces() {
+        var other = new Wire(received::add);
+        other.feed(hello(greeting(2, 3)));
+        other.feed(encoded(frameOf(Value.of(BYTES))));
+        other.finish();
+        assertEquals(List.of(frameOf(Value.of(BYTES))), received);
+    }
+
+    @Test
     void theValuesOfTheLogAreNeverBorrowed() {
         wire.feed(encoded(Fixtures.accept(2, 3, 1_000)));
         assertEquals(List.of(Fixtures.accept(2, 3, 1_000)), received);
