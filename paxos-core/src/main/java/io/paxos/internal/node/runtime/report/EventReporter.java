@@ -3,7 +3,6 @@ package io.paxos.internal.node.runtime.report;
 
 import io.paxos.internal.node.driver.DiskStatus;
 import io.paxos.internal.node.driver.DriverStatus;
-import io.paxos.internal.node.driver.member.LagTrend.LagSample;
 import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.node.driver.state.SnapshotStatus;
 import io.paxos.internal.node.runtime.request.CallbackExecutor;
@@ -91,17 +90,13 @@ public final class EventReporter {
         checkDisk(status.disk());
         checkStalledSlot(replica, status.applied());
         checkSnapshotFetch(status.snapshots());
-        if (replica.role() == ReplicaStatus.Role.LEARNER
-                || replica.role() == ReplicaStatus.Role.FOLLOWER_WITHOUT_VOTE) {
-            checkLag(status);
-        }
+        checkLag(status);
         transfers.failIfOverdue(nowMillis);
     }
 
     private void checkLag(DriverStatus status) {
-        long chosen = status.replica().highestReported();
-        var sample = new LagSample(status.self().node(), chosen - status.applied(), chosen, nowMillis);
-        String warning = lagWarning.poll(sample, !status.snapshots().fetching().isNone());
+        boolean isFetching = !status.snapshots().fetching().isNone();
+        String warning = lagWarning.poll(status.replica(), status.applied(), isFetching, nowMillis);
         if (warning != null) {
             LOG.warn("{}: {}", node, warning);
         }

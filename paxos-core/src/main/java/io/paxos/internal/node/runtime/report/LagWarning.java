@@ -3,6 +3,9 @@ package io.paxos.internal.node.runtime.report;
 
 import io.paxos.internal.node.driver.member.LagTrend;
 import io.paxos.internal.node.driver.member.LagTrend.LagSample;
+import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.ReplicaStatus.Role;
+import io.paxos.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when a member without a vote warns that it applies slots more slowly than the log grows. */
@@ -20,14 +23,17 @@ final class LagWarning {
      * @param isFetching whether the member receives a snapshot. Even a fast member falls behind meanwhile
      */
     @Nullable
-    String poll(LagSample sample, boolean isFetching) {
-        if (isFetching || sample.lag() < LAG_SLOTS_MIN) {
+    String poll(ReplicaStatus replica, long applied, boolean isFetching, long nowMillis) {
+        long lag = replica.highestReported() - applied;
+        boolean hasNoVote = replica.role() == Role.LEARNER || replica.role() == Role.FOLLOWER_WITHOUT_VOTE;
+        // Without a leader, the end of the log is unknown. The missed slots would later count as new ones.
+        if (!hasNoVote || replica.leader().isNone() || isFetching || lag < LAG_SLOTS_MIN) {
             trend.reset();
             return null;
         }
-        String verdict = trend.describe(sample);
+        String verdict = trend.describe(new LagSample(NodeId.NONE, lag, replica.highestReported(), nowMillis));
         boolean isNew = !verdict.isEmpty() && !verdict.equals(lastVerdict);
         lastVerdict = verdict;
-        return isNew ? "is " + sample.lag() + " slots behind" + verdict : null;
+        return isNew ? "is " + lag + " slots behind" + verdict : null;
     }
 }

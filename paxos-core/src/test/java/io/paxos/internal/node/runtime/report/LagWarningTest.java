@@ -3,7 +3,12 @@ package io.paxos.internal.node.runtime.report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.internal.node.driver.member.LagTrend.LagSample;
+import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.ReplicaStatus.Role;
+import io.paxos.model.Ballot;
+import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,19 +17,50 @@ import org.junit.jupiter.api.Test;
 
 class LagWarningTest {
 
+    private static final Ballot LEADER = new Ballot(1, new MemberId(new NodeId(1), new Incarnation(7)));
+
+    private final LagWarning lagWarning = new LagWarning();
+    private final List<String> warnings = new ArrayList<>();
+    private Role role = Role.LEARNER;
+
+    private void poll(long second, Ballot leader, long chosen, long applied, boolean isFetching) {
+        var replica = new ReplicaStatus(
+                role, FoundingId.NONE, List.of(), leader, leader, chosen, chosen, 0, 0, 0, chosen, List.of());
+        String warning = lagWarning.poll(replica, applied, isFetching, 1_000 * second);
+        if (warning != null) {
+            warnings.add(warning);
+        }
+    }
+
     /** Returns the warnings of 15 s in which the log grows by 100 slots per second. */
-    private static List<String> warningsOf(LongUnaryOperator lagAtSecond, boolean isFetching) {
-        var lagWarning = new LagWarning();
-        List<String> warnings = new ArrayList<>();
+    private List<String> warningsOf(LongUnaryOperator lagAtSecond, boolean isFetching) {
         for (long second = 0; second <= 15; second++) {
-            var sample =
-                    new LagSample(new NodeId(4), lagAtSecond.applyAsLong(second), 5_000 + 100 * second, 1_000 * second);
-            String warning = lagWarning.poll(sample, isFetching);
-            if (warning != null) {
-                warnings.add(warning);
-            }
+            long chosen = 5_000 + 100 * second;
+            poll(second, LEADER, chosen, chosen - lagAtSecond.applyAsLong(second), isFetching);
         }
         return warnings;
+    }
+
+    /** The member replays its own log, and then learns of the slots of its downtime. The cluster is idle. */
+    @Test
+    void slotsThatARestartedMemberHasMissedAreNoLoad() {
+        poll(0, Ballot.NONE, 5_000, 0, false);
+        for (long second = 1; second <= 25; second++) {
+            poll(second, LEADER, 500_000, 10_000 * second, false);
+        }
+        assertEquals(List.of(), warnings);
+    }
+
+    @Test
+    void memberThatWaitsForItsVoteWarnsToo() {
+        role = Role.FOLLOWER_WITHOUT_VOTE;
+        assertEquals(1, warningsOf(second -> 1_000 + 40 * second, false).size());
+    }
+
+    @Test
+    void voterIsSilent() {
+        role = Role.FOLLOWER;
+        assertEquals(List.of(), warningsOf(second -> 1_000 + 40 * second, false));
     }
 
     @Test
