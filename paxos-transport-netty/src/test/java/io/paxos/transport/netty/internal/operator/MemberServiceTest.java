@@ -53,10 +53,27 @@ class MemberServiceTest {
         }
     }
 
+    @Test
+    void changeThatOutlivesItsNodeSendsTheClientAway() {
+        try (TestCluster<GatedMachine> cluster = TestCluster.of(3, GatedMachine::new)) {
+            PaxosNode leader = cluster.leader();
+            PaxosNode leaving = cluster.followers().get(0);
+            PaxosNode staying = cluster.followers().get(1);
+            CompletableFuture<String> open = submit(leaving, "remove " + staying.node() + " BASE 3 WAIT 60000");
+
+            assertEquals("version 2 is complete", ask(leader, "remove " + leaving.node() + " BASE 1"));
+
+            assertTrue(open.join().startsWith("UNKNOWN NODE_REMOVED "), open.join());
+        }
+    }
+
     private static String ask(PaxosNode node, String request) {
+        return submit(node, request).join();
+    }
+
+    private static CompletableFuture<String> submit(PaxosNode node, String request) {
         return new MemberService(node, Map.of())
                 .change(MemberRequest.parse(List.of(request.split(" ", -1))), "the test")
-                .join()
-                .text();
+                .thenApply(MemberReply::text);
     }
 }
