@@ -51,7 +51,7 @@ public final class GroupComparison {
         Path home = Files.createTempDirectory(Files.createDirectories(options.directory), "groups");
         System.out.println("Data and logs are in " + home + ", on "
                 + Files.getFileStore(home).type());
-        Testbed paxos = startOwn(options, home.resolve("paxos"));
+        Testbed paxos = startOwn(options, home.resolve("paxos"), 0);
         if (options.comparesPeers()) {
             return withAllPeers(options, home, paxos);
         }
@@ -60,10 +60,11 @@ public final class GroupComparison {
         }
         if (options.jraft != null) {
             var peer = new Peer("jraft", options.jraft, "JraftSystem", options.jraftHeartbeatMillis);
-            return List.of(paxos, startPeer(options, home, peer));
+            return List.of(paxos, startPeer(options, home, peer, 1));
         }
         if (options.jgroups != null) {
-            return List.of(paxos, startPeer(options, home, new Peer("jgroups", options.jgroups, "JgroupsSystem", 0)));
+            return List.of(
+                    paxos, startPeer(options, home, new Peer("jgroups", options.jgroups, "JgroupsSystem", 0), 1));
         }
         return List.of(paxos);
     }
@@ -71,23 +72,21 @@ public final class GroupComparison {
     private static List<Testbed> withAllPeers(GroupComparisonOptions options, Path home, Testbed paxos)
             throws IOException {
         Path built = options.peers;
+        int heartbeat = options.jraftHeartbeatMillis;
         return List.of(
                 paxos,
-                startPeer(options, home, new Peer("ratis", built.resolve("ratis"), "RatisSystem", 0)),
-                startPeer(
-                        options,
-                        home,
-                        new Peer("jraft", built.resolve("jraft"), "JraftSystem", options.jraftHeartbeatMillis)),
-                startPeer(options, home, new Peer("aeron", built.resolve("aeron"), "AeronSystem", 0)),
-                startOwn(options, home.resolve(PeerRounds.LOCAL)),
-                startPeer(options, home, new Peer("jgroups", built.resolve("jgroups"), "JgroupsSystem", 0)));
+                startPeer(options, home, new Peer("ratis", built.resolve("ratis"), "RatisSystem", 0), 1),
+                startPeer(options, home, new Peer("jraft", built.resolve("jraft"), "JraftSystem", heartbeat), 2),
+                startPeer(options, home, new Peer("aeron", built.resolve("aeron"), "AeronSystem", 0), 3),
+                startOwn(options, home.resolve(PeerRounds.LOCAL), 4),
+                startPeer(options, home, new Peer("jgroups", built.resolve("jgroups"), "JgroupsSystem", 0), 5));
     }
 
-    private static Testbed startOwn(GroupComparisonOptions options, Path home) throws IOException {
+    private static Testbed startOwn(GroupComparisonOptions options, Path home, int system) throws IOException {
         return new Testbed(
                 home,
                 commandOf(options, System.getProperty("java.class.path"), ownMainClass(options)),
-                groups -> new ClusterShape(groups, options.port, options.heartbeatMillis));
+                groups -> new ClusterShape(groups, options.firstPortOf(system), options.heartbeatMillis));
     }
 
     private record Peer(String name, Path libraries, String mainClass, int heartbeatMillis) {}
@@ -96,12 +95,13 @@ public final class GroupComparison {
         return options.isLog() || options.comparesPeers() ? "PaxosLogSystem" : "PaxosSystem";
     }
 
-    private static Testbed startPeer(GroupComparisonOptions options, Path home, Peer peer) throws IOException {
+    private static Testbed startPeer(GroupComparisonOptions options, Path home, Peer peer, int system)
+            throws IOException {
         String classPath = peer.libraries.resolve("classes").toRealPath() + ":" + peer.libraries + "/*";
         return new Testbed(
                 home.resolve(peer.name),
                 commandOf(options, classPath, peer.mainClass),
-                groups -> new ClusterShape(groups, options.port + 20, peer.heartbeatMillis));
+                groups -> new ClusterShape(groups, options.firstPortOf(system), peer.heartbeatMillis));
     }
 
     private static Testbed startOther(GroupComparisonOptions options, Path home) throws IOException {
@@ -112,7 +112,7 @@ public final class GroupComparison {
         return new Testbed(
                 home.resolve("other"),
                 command,
-                groups -> new ClusterShape(groups, options.port + 20, options.heartbeatMillis));
+                groups -> new ClusterShape(groups, options.firstPortOf(1), options.heartbeatMillis));
     }
 
     private static List<String> commandOf(GroupComparisonOptions options, String classPath, String mainClass) {

@@ -86,8 +86,13 @@ final class GroupComparisonOptions {
     @Option(names = "--jvm", split = ",", defaultValue = "-Xms256m,-Xmx2g", description = "For servers and clients.")
     List<String> jvm;
 
-    @Option(names = "--port", description = "The first of 40 ports.")
+    @Option(names = "--port", description = "The first port. Each system takes 20.")
     int port = 24_600;
+
+    /** @param system counts from 0 */
+    int firstPortOf(int system) {
+        return port + 20 * system;
+    }
 
     boolean isBusy() {
         return activity == GroupActivity.BUSY;

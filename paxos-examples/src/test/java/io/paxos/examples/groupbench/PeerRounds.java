@@ -10,8 +10,9 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Measures one log of several libraries. Each round founds a new cluster of each in the same JVMs, so only one runs at
- * a time. The rows {@code paxos/ratis} divide the figures of the same round.
+ * Measures one log of several libraries. All clusters keep running, because a new cluster makes a warm JVM compile
+ * again. Only Aeron gets a new one in each round, because its idle threads use the processors. The
+ * rows {@code paxos/ratis} divide the figures of the same round.
  *
  * <p>jgroups-raft has no remote client, so its load runs inside the leader. It is compared with {@code paxos-local},
  * which does the same.
@@ -22,6 +23,9 @@ final class PeerRounds {
     static final String LOCAL = "paxos-local";
     private static final Duration WARM_UP_STEP = Duration.ofSeconds(4);
     private static final int QUIET_COMPILER_PERCENT = 5;
+
+    /** A JVM reports a compilation only at its end, so one quiet step proves little. */
+    private static final int QUIET_STEPS = 2;
 
     private final GroupComparisonOptions options;
     private final RoundTable table = new RoundTable();
@@ -43,7 +47,12 @@ final class PeerRounds {
             names.stream().filter(name -> !name.startsWith("paxos")).forEach(this::compare);
             Collections.reverse(order);
         }
-        table.printMedians("ops_s", "p50_ms", "p99_ms", "jit_pct", "elections");
+        for (Testbed testbed : testbeds) {
+            if (!isBusyWhenIdle(testbed)) {
+                testbed.verifyAndRemove();
+            }
+        }
+        table.printMedians("ops_s", "p50_ms", "p99_ms", "jit_pct", "other_pct", "elections");
         Path plot = testbeds.get(0).directoryOf(1).getParent().resolveSibling("peers.svg");
         Files.writeString(
                 plot,
@@ -54,6 +63,10 @@ final class PeerRounds {
 
     private static boolean isLocal(String name) {
         return name.equals(LOCAL) || name.equals("jgroups");
+    }
+
+    private static boolean isBusyWhenIdle(Testbed testbed) {
+        return testbed.name().equals("aeron");
     }
 
     private static String loadOf(int inFlight) {
@@ -74,21 +87,28 @@ final class PeerRounds {
         long stepsLeft = options.warmUp().dividedBy(WARM_UP_STEP);
         for (int i = options.inFlight.size() - 1; i >= 0; i--) {
             testbed.client().ask("start-load", options.inFlight.get(i));
-            double percent;
+            int quietSteps = 0;
             do {
-                percent = RoundTable.compilerPercent(testbed.measure(WARM_UP_STEP));
-            } while (--stepsLeft > 2L * i && percent >= QUIET_COMPILER_PERCENT);
+                double percent = RoundTable.compilerPercent(testbed.measure(WARM_UP_STEP));
+                quietSteps = percent < QUIET_COMPILER_PERCENT ? quietSteps + 1 : 0;
+            } while (--stepsLeft > 2L * QUIET_STEPS * i && quietSteps < QUIET_STEPS);
             testbed.client().ask("stop-load", options.inFlight.get(i));
         }
-        testbed.verifyAndRemove();
+        if (isBusyWhenIdle(testbed)) {
+            testbed.verifyAndRemove();
+        }
     }
 
     private void measure(Testbed testbed) throws IOException, InterruptedException {
-        found(testbed);
+        if (isBusyWhenIdle(testbed)) {
+            found(testbed);
+        }
         for (int inFlight : options.inFlight) {
             LogRounds.measure(testbed, inFlight, options, table);
         }
-        testbed.verifyAndRemove();
+        if (isBusyWhenIdle(testbed)) {
+            testbed.verifyAndRemove();
+        }
     }
 
     private void compare(String peer) {
