@@ -10,9 +10,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Measures one log of several libraries. All clusters keep running, because a new cluster makes a warm JVM compile
- * again. Only Aeron gets a new one in each round, because its idle threads use the processors. The
- * rows {@code paxos/ratis} divide the figures of the same round.
+ * Measures one log of several libraries. The rows {@code paxos/ratis} divide the figures of the same round.
+ *
+ * <p>All clusters keep running, because a new cluster makes a warm JVM compile again. Only Aeron gets a new one in each
+ * round, because its idle threads use the processors.
  *
  * <p>jgroups-raft has no remote client, so its load runs inside the leader. It is compared with {@code paxos-local},
  * which does the same.
