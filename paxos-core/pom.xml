@@ -20,6 +20,8 @@
       **/*Contract$*,
       **/Accounts.*,
       **/SkewedClock.*,
+      **/SumStore*,
+      **/CountedMemory*,
       **/Eventually*,
       **/FuzzSeeds*,
       **/ForwardingStorage*,
