@@ -87,7 +87,8 @@ class WitnessTest implements AutoCloseable {
         b = cluster.start(2);
         w = cluster.start(3, witness);
         write(b, 1);
-        cluster.await("the witness is ready", () -> w.health().isReady());
+        cluster.await(
+                "the witness is ready", () -> w.health().isReady() && w.status().applied() > 0);
     }
 
     @AfterEach
@@ -104,6 +105,18 @@ class WitnessTest implements AutoCloseable {
                     .getLong();
         }
         return count;
+    }
+
+    /** A node trims up to its second newest snapshot. A slow disk skips snapshots, so this method requests two. */
+    private void writeAndTrim() {
+        for (int commands : List.of(39, 1)) {
+            write(a, commands);
+            long slot = a.catchUp().join().slot();
+            for (PaxosNode node : List.of(a, b)) {
+                cluster.await("a new snapshot", () -> node.snapshot().join() >= slot);
+            }
+        }
+        cluster.await("both delete their log", () -> floorOf(a) > 20 && floorOf(b) > 20);
     }
 
     private static long floorOf(PaxosNode node) {
@@ -262,8 +275,7 @@ class WitnessTest implements AutoCloseable {
     void aWitnessThatWasDownSkipsTheDeletedLogWhileOnlyOneFullVoterRuns() {
         start(WITNESS);
         cluster.stop(w);
-        write(a, 40);
-        cluster.await("A deletes its log", () -> floorOf(a) > 20);
+        writeAndTrim();
         cluster.stop(b);
 
         w = cluster.start(3, WITNESS);
@@ -278,8 +290,7 @@ class WitnessTest implements AutoCloseable {
     void aWitnessAsksNoOlderReleaseForASnapshot() {
         start(WITNESS);
         cluster.stop(w);
-        write(a, 40);
-        cluster.await("both delete their log", () -> floorOf(a) > 20 && floorOf(b) > 20);
+        writeAndTrim();
         NodeId older = a.isLeader() ? b.node() : a.node(); // A fetch asks the leader last.
         Set<Object> asked = ConcurrentHashMap.newKeySet();
 
@@ -410,8 +421,7 @@ class WitnessTest implements AutoCloseable {
         cluster.stop(w);
         assertSnapshotsOfWAreRefused();
 
-        write(a, 40);
-        cluster.await("both delete their log", () -> floorOf(a) > 20 && floorOf(b) > 20);
+        writeAndTrim();
         w = cluster.start(3, WITNESS.andThen(node -> node.snapshotEverySlots(1_000)));
         cluster.await("W receives a snapshot", () -> w.status().applied() > 20);
         cluster.stop(w);
@@ -447,8 +457,7 @@ class WitnessTest implements AutoCloseable {
         start(WITNESS);
         cluster.stop(w);
         assertInstanceOf(MembershipOutcome.Done.class, change(a, change -> change.remove(w.node())));
-        write(a, 40);
-        cluster.await("both delete their log", () -> floorOf(a) > 20 && floorOf(b) > 20);
+        writeAndTrim();
         w = cluster.start(3, WITNESS);
         awaitReason(w, "this node was removed");
     }
