@@ -243,7 +243,8 @@ class BorrowedPiecesTest {
             long sum = SumStore.sumOf(voter.submitAndWait(new byte[1], TIMEOUT));
             PaxosNode learner = startNode("n2", peers, copy);
             try (learner) {
-                until("the learner has the state", () -> copy.sum() == sum);
+                // The node first opens the received store under a temporary name.
+                until("the learner has the state", () -> copy.sum() == sum && copy.opened.endsWith("current"));
                 for (int length : PaddedStore.FILE_BYTES) {
                     assertArrayEquals(
                             PaddedStore.contentOf(length),
