@@ -47,7 +47,7 @@ public final class PublicOutcomes {
                 Optional.empty(), Objects.requireNonNullElse(text, ((CommandOutcome.Failed) outcome).reason()));
     }
 
-    /** Returns whether the node has applied its own removal, and so can never learn the outcome. */
+    /** Returns whether the outcome comes from a node that has applied its own removal. Retries there cannot help. */
     public static boolean isFromRemovedNode(MembershipOutcome.Unknown outcome) {
         return outcome.detail().equals(NodeOutcomes.NODE_REMOVED);
     }

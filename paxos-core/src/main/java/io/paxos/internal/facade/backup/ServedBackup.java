@@ -87,7 +87,7 @@ public final class ServedBackup {
         return snapshot;
     }
 
-    /** Returns whether a backup may still need this start of the replica. */
+    /** Returns whether any backup has an unexpired lease. Closing the replica would fail that backup. */
     public synchronized boolean isLeased() {
         long nowMillis = RelayThread.nowMillis();
         return leases.values().stream().anyMatch(lease -> lease.endMillis > nowMillis);

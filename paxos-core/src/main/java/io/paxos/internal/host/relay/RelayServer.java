@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Passes the messages of one calling host to this host's replicas, and returns their answers. */
 final class RelayServer {
 
-    /** The reason for which a call that needs this very host is repeated. */
+    /** The refusal while a dormant replica starts. A caller that needs this particular host repeats its call. */
     static final String WAKING = "its replica is waking";
 
     private final RelayPorts ports;
