@@ -293,7 +293,8 @@ final class LocalReplica {
         String restart = needsOperator ? ". Fix the cause and restart " + self : ". The host tries again";
         return directory == null || isStoppedByCommand
                 ? restart
-                : restart + (needsOperator ? "" : ". Fix the cause") + ", or move "
+                : restart + (needsOperator ? "" : ". Fix the cause")
+                        + ". Only if the group has a working majority on other hosts, you may instead move "
                         + work.directories().describe(directory) + " away and run host replace " + self;
     }
 

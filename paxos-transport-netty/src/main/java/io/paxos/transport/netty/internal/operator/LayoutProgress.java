@@ -104,8 +104,8 @@ record LayoutProgress(
         int more = failures.count() - GROUPS_NAMED_MAX;
         return MemberReply.blocked(node + " has failed replicas in " + directories
                 + (more > 0 ? " and " + more + " more" : "") + "; fix the cause that its health report names."
-                + " If their groups have a majority without them, run host replace " + node
-                + ". If a replica still fails, stop the host, move that directory away, and repeat the replacement");
+                + " If their groups have a majority without them, run host replace " + node + ". If such a replica"
+                + " still fails, stop the host, move that directory away, and repeat the replacement");
     }
 
     MemberReply ofLeaving(NodeId node) {
