@@ -258,12 +258,15 @@ final class SnapshotWorker implements SnapshotTasks.Owner {
     @Override
     public void onReceiving(SnapshotId id, long offset) {
         if (!unfinished.isNone() && !unfinished.equals(id)) {
-            health.onFailure(MonitoredTask.TRANSFER_IN, "a newer snapshot has replaced it");
+            health.onFailure(MonitoredTask.TRANSFER_IN, "another snapshot has replaced it");
             LOG.warn(
-                    "{}: gives up the transfer of snapshot {} for a newer one. If this repeats, raise"
-                            + " snapshotRetainedBytesMax on the other members, or snapshotFetchBytesPerSecond here",
+                    "{}: gives up the transfer of snapshot {}, because its source {}",
                     node,
-                    unfinished);
+                    unfinished,
+                    id.slot() <= unfinished.slot()
+                            ? "no longer sends it. Check that member and its link"
+                            : "has failed or has deleted it. If this repeats while the other members run, raise"
+                                    + " snapshotRetainedBytesMax there, or snapshotFetchBytesPerSecond here");
         }
         unfinished = id;
         LOG.info("{}: receives snapshot {}, starting at byte {}", node, id, offset);

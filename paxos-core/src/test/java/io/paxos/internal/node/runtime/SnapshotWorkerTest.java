@@ -53,16 +53,23 @@ public class SnapshotWorkerTest {
             worker.onReceiving(new SnapshotId(20, 5_000, 1), 0);
             worker.onReceived(new SnapshotId(20, 5_000, 1));
             worker.onReceiving(new SnapshotId(30, 5_000, 1), 0);
+            worker.onReceiving(new SnapshotId(25, 5_000, 1), 0);
         } finally {
             logger.detachAppender(log);
         }
 
         assertEquals(
-                List.of(new SnapshotId(10, 5_000, 1)),
+                List.of(
+                        "n7: gives up the transfer of snapshot " + new SnapshotId(10, 5_000, 1)
+                                + ", because its source has failed or has deleted it. If this repeats while the other"
+                                + " members run, raise snapshotRetainedBytesMax there, or snapshotFetchBytesPerSecond"
+                                + " here",
+                        "n7: gives up the transfer of snapshot " + new SnapshotId(30, 5_000, 1)
+                                + ", because its source no longer sends it. Check that member and its link"),
                 log.list.stream()
                         .filter(line -> line.getMessage().contains("gives up the transfer"))
                         .filter(line -> line.getArgumentArray()[0].equals("n7"))
-                        .map(line -> line.getArgumentArray()[1])
+                        .map(ILoggingEvent::getFormattedMessage)
                         .toList());
     }
 
