@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The placement: {@link #replicas}, {@link #zone}, {@link #stateBytesMax}, {@link #leaderWait}
  *   <li>Each group: {@link #eachReplica(Consumer)}, {@link #whileLeading(BiFunction)}
  *   <li>Shared resources: {@link #sharedForce}, {@link #backlogBytesMax}, {@link #incomingReplicasMax},
- *       {@link #snapshotWritersMax}, {@link #dormantAfter}
+ *       {@link #snapshotWritersMax}, {@link #dormantAfter}, {@link #dormantAtFounding}
  *   <li>Commit time: {@link #commitTime}, {@link #clockErrorMax}
  *   <li>Metrics: {@link #meteredGroupsMax}
  * </ul>
@@ -87,6 +87,7 @@ public final class HostBuilder<M extends StateMachine> {
     long backlogBytesMax = 256L << 20;
     Duration leaderWait = Duration.ofSeconds(30);
     Duration dormantAfter = Duration.ofMinutes(10);
+    boolean dormantAtFounding;
 
     HostBuilder(IntFunction<M> stateMachines) {
         this.stateMachines = Objects.requireNonNull(stateMachines, "stateMachines");
@@ -357,6 +358,23 @@ public final class HostBuilder<M extends StateMachine> {
      */
     public HostBuilder<M> dormantAfter(Duration unused) {
         this.dormantAfter = Objects.requireNonNull(unused, "dormantAfter");
+        return this;
+    }
+
+    /**
+     * Sets whether the groups of a new cluster are {@linkplain #dormantAfter dormant} from their founding. The default
+     * is false. A cluster with thousands of groups is then ready within seconds. Only the first replica of each host
+     * starts. Each other group gets its files and its first leader at its first request.
+     *
+     * <p>Until then, {@link GroupLayout#leader} is empty, and only the running host can back up the group. The host
+     * keeps an empty directory for the replica, which a copy of its disk must include.
+     *
+     * <p>Pass the same value on all hosts, and at each start. A start without it starts all these groups. Run that, or
+     * {@link PaxosHost#settle}, before a rollback to 0.4.0. This setting needs dormancy. So {@link #start} refuses it
+     * together with leader tasks, a {@link NodeListener} or a {@code dormantAfter} of zero.
+     */
+    public HostBuilder<M> dormantAtFounding(boolean isDormant) {
+        this.dormantAtFounding = isDormant;
         return this;
     }
 

@@ -169,9 +169,15 @@ final class HostSetup implements HostConfiguration.Nodes {
 
     private DormancySettings dormancyOf(HostBuilder<?> builder) {
         Duration unused = AllowedRange.require("dormantAfter", builder.dormantAfter, Duration.ZERO, DORMANT_AFTER_MAX);
-        return unused.isZero() || !builder.leaderTasks.isEmpty() || !template.listener.equals(ListenerPair.NONE)
+        boolean isOff =
+                unused.isZero() || !builder.leaderTasks.isEmpty() || !template.listener.equals(ListenerPair.NONE);
+        if (isOff && builder.dormantAtFounding) {
+            throw new IllegalArgumentException("dormantAtFounding: leader tasks, a listener or a dormantAfter of zero"
+                    + " keep all replicas running; remove them or this setting");
+        }
+        return isOff
                 ? DormancySettings.OFF
-                : new DormancySettings(unused.toMillis(), DORMANCY_REPLICAS_MIN);
+                : new DormancySettings(unused.toMillis(), DORMANCY_REPLICAS_MIN, builder.dormantAtFounding);
     }
 
     private static int requireConcurrency(String field, int value) {

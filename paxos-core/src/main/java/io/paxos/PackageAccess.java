@@ -46,7 +46,7 @@ final class PackageAccess extends ApiAccess {
 
     @Override
     public Set<Integer> dormantGroupsOf(PaxosHost<?> host) {
-        return Set.copyOf(host.runtime().core.dormant().groups());
+        return host.runtime().core.dormantGroups();
     }
 
     @Override

@@ -518,7 +518,8 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     /**
      * Moves a crashed host's last records from its host log into its replicas, as {@code journal settle} does. Each
-     * start does that too. Call this method before a rollback, or before you copy the directory of one replica.
+     * start does that too. Call this method before a rollback, or before you copy the directory of one replica. It also
+     * formats the replicas that have been {@linkplain HostBuilder#dormantAtFounding dormant since their founding}.
      *
      * @throws IOException if the directory holds no host, the host runs, or a replica cannot take its records
      */

@@ -39,6 +39,10 @@ class RestartCostTest {
     private static final Bound FOUNDING_CALLS = new Bound(
             "founding of groups", "file calls per replica", 150, "ReplicaDirectories and JournalDirectory.open");
 
+    /** Includes the share of the one replica that starts. */
+    private static final Bound BULK_CALLS =
+            new Bound("founding in bulk", "file calls per replica", 8, "BulkFounding and ReplicaDirectories.reserve");
+
     private static final Pattern SHARED = Pattern.compile(".*\\\\(groups|dormant[^\\\\]*)");
 
     private final Queue<String> calls = new ConcurrentLinkedQueue<>();
@@ -62,18 +66,24 @@ class RestartCostTest {
 
     @Test
     void foundingMakesFewFileCallsPerReplica() {
-        Costs.of(2, this::measureFounding);
+        Costs.of(2, costs -> costs.saw(FOUNDING_CALLS, callsPerFoundedReplica(false)));
     }
 
-    private void measureFounding(Costs costs) {
+    @Test
+    void foundingInBulkCreatesOnlyAnEmptyDirectoryPerReplica() {
+        Costs.of(2, costs -> costs.saw(BULK_CALLS, callsPerFoundedReplica(true)));
+    }
+
+    private double callsPerFoundedReplica(boolean isDormant) {
         calls.clear();
         try (WindowsVolume volume = new WindowsVolume();
                 PaxosHost<?> host = builder(volume.newProcess(calls::add).getPath("C:\\host"))
+                        .dormantAtFounding(isDormant)
                         .start()) {
             host.awaitReady(TIMEOUT);
             long own =
                     calls.stream().filter(path -> path.contains("\\groups\\")).count();
-            costs.saw(FOUNDING_CALLS, (double) own / GROUPS);
+            return (double) own / GROUPS;
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

@@ -12,7 +12,7 @@ class DormancySimulationTest {
 
     private static void assertKeepsAllProperties(String kind, SimulationOptions options, long seed) {
         HostRun<?, ?, ?> run = TestRuns.newHostRun(TestRuns.ofKind(kind, options), seed);
-        DormancyScenes scenes = new DormancyScenes(run);
+        DormancyScenes scenes = new DormancyScenes(run, false);
 
         run.execute().assertGood();
         assertTrue(scenes.hasPlayedScene(), "no group became dormant");
@@ -26,6 +26,16 @@ class DormancySimulationTest {
     @Test
     void dormantGroupsMeetAllFaults() {
         assertKeepsAllProperties("hosts", SimulationOptions.DEFAULT, 2);
+    }
+
+    /** This seed has four groups, and its faults begin before the founding. */
+    @Test
+    void aFoundingInBulkMeetsCrashesAndMoves() {
+        HostRun<?, ?, ?> run = TestRuns.newHostRun(TestRuns.ofKind("hosts", TestRuns.HOSTS), 176);
+        DormancyScenes scenes = new DormancyScenes(run, true);
+
+        run.execute().assertGood();
+        assertTrue(scenes.hasSeenReservation(), "no replica was reserved");
     }
 
     @Test

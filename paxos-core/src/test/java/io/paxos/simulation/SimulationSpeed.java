@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * processor time.
  *
  * <p>{@code -Dsimulation.model=true} adds {@link FollowsModel} to runs of one log. {@code -Dsimulation.dormancy=true}
- * adds {@link DormancyScenes} to runs with hosts.
+ * adds {@link DormancyScenes} to runs with hosts. Half of them found their groups in bulk.
  */
 final class SimulationSpeed {
 
@@ -76,7 +76,7 @@ final class SimulationSpeed {
             return simulation.run(seed);
         }
         HostRun<?, ?, ?> run = TestRuns.newHostRun(simulation, seed);
-        var unused = new DormancyScenes(run);
+        var unused = new DormancyScenes(run, seed / 4 % 2 == 0);
         return run.execute();
     }
 

@@ -61,7 +61,10 @@ public abstract class ApiAccess {
     public abstract ClusterLayout layout(
             Placement placement, @Nullable MembershipHistory members, @Nullable ClusterLayout earlier);
 
-    /** Returns the groups whose replica is dormant, or has not finished its start after that. */
+    /**
+     * Returns the groups whose replica is dormant, or has not finished its start after that. Adds the groups on other
+     * hosts that have been dormant since their founding.
+     */
     public abstract Set<Integer> dormantGroupsOf(PaxosHost<?> host);
 
     public abstract NodeHealth health(boolean live, boolean ready, List<String> reasons);

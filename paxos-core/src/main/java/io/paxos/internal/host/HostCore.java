@@ -36,6 +36,7 @@ import io.paxos.storage.Storage;
 import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
@@ -167,6 +168,19 @@ public final class HostCore<N extends HostedNode> {
 
     public DormantReplicas dormant() {
         return dormant;
+    }
+
+    /** Returns the groups that are dormant here, and those on other hosts that have been since their founding. */
+    public Set<Integer> dormantGroups() {
+        Set<Integer> groups = new TreeSet<>(dormant.groups());
+        if (dormant.settings.includesNewGroups()) {
+            platform.placement().groups().values().stream()
+                    .filter(group -> group.isAtTarget()
+                            && !group.hasHadLeader()
+                            && !group.target().contains(self))
+                    .forEach(group -> groups.add(group.number()));
+        }
+        return groups;
     }
 
     /** Returns the relay, which only inputs of {@link HostPlatform#executeInRelay} may use. */

@@ -113,10 +113,7 @@ final class Election {
             postpone(now); // only an idle replica that is able to lead starts an election
             return;
         }
-        if ((acceptor.promised().isNone() || isWokenWithPeer())
-                && followed.ballot().isNone()
-                && peers.view().needsPermit()
-                && isFirstToCanvass()) {
+        if (needsFirstLeader() && followed.ballot().isNone() && peers.view().needsPermit() && isFirstToCanvass()) {
             dueMillis = now; // A new or dormant group has no leader to wait for.
         }
         if (now >= dueMillis && !grants.isBound(now) && !leavesElectionToOthers(now)) {
@@ -185,8 +182,11 @@ final class Election {
                 : ElectionNeed.WAITING_WITHOUT_QUORUM;
     }
 
-    private boolean isWokenWithPeer() {
-        return peers.dormantMillisAt(learner.knownChosen()).isPresent() && peers.hasActiveVoter();
+    /** Whether the group is new, or was dormant. A woken replica needs a running voter that receives its canvass. */
+    private boolean needsFirstLeader() {
+        return peers.dormantMillisAt(learner.knownChosen()).isPresent()
+                ? peers.hasActiveVoter()
+                : acceptor.promised().isNone();
     }
 
     private boolean isFirstToCanvass() {

@@ -25,6 +25,12 @@ final class DormancyMutants {
                 Mutant.of("older-table-trusted", "S20", "a table counts although another process has run since")
                         .in(REPLICAS, "loaded.boot() + 1 == ownBoot", "loaded.boot() < ownBoot")
                         .caughtBy("DormantTableTest#onlyTheNextProcessTrustsTheTable", REASON),
+                Mutant.of("reservation-outlives-start", "S20", "a lost directory could be created again")
+                        .in(
+                                "Reservation",
+                                "storage.rename(name(), replicaName());",
+                                "storage.rename(name(), replicaName()); storage.createEmpty(name());")
+                        .caughtBy("DormancySimulationTest#aFoundingInBulkMeetsCrashesAndMoves", REASON),
                 Mutant.of("replica-closes-under-caller", "V8", "a replica closes although a request has found it")
                         .in(REPLICAS, "demand.isRequested || demand.isKept", "demand.isKept")
                         .caughtBy("DormantTableTest#aRequestJustBeforeTheCloseKeepsTheReplica", REASON),

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +24,7 @@ record HostBackup(HostFiles host, @Nullable GroupSnapshots server, boolean allow
     void writeTo(Path target) throws IOException, InterruptedException {
         var writer = new HostBackupWriter(target, host.cluster(), host.host());
         writer.prepare(host.directory());
-        Set<Integer> groups = new TreeSet<>(host.replicas().keySet());
+        Set<Integer> groups = host.groups();
         if (server != null) {
             groups.addAll(server.groupsOf(host.host())); // A voter without a directory must not go unnoticed.
         }
@@ -45,14 +44,15 @@ record HostBackup(HostFiles host, @Nullable GroupSnapshots server, boolean allow
     @Override
     public boolean write(int group, Path file) throws IOException {
         BackupConsole ofGroup = console.about("group " + group);
-        Path replica = host.replicas().get(group);
         if (server != null && !server.requestAndAwait(group, allowsStale, ofGroup)) {
-            if (replica != null && isWitness(replica)) {
+            Path listed = host.replicas().get(group);
+            if (listed != null && isWitness(listed)) {
                 throw new IOException(host.host() + " is a witness, which has no state; back up the other hosts");
             }
             ofGroup.printNote("skipped, because " + host.host() + " is not one of its voters");
             return false;
         }
+        Path replica = host.directoryOf(group);
         if (replica == null) {
             throw new IOException(host.directory() + " held no replica of it; repeat the backup");
         }

@@ -133,12 +133,12 @@ public final class GroupBackups {
         HostFiles host = HostFiles.require(hostDirectory);
         var writer = new HostBackupWriter(target, host.cluster(), host.host());
         writer.prepare(hostDirectory);
-        writeAll(writer, host.replicas().keySet(), (group, file) -> {
-            Path replica = Objects.requireNonNull(host.replicas().get(group));
+        writeAll(writer, host.groups(), (group, file) -> {
+            Path replica = Objects.requireNonNull(host.directoryOf(group));
             return Backup.copy(replica, file, new GroupWarnings(group), options);
         });
         checkIo(!covered.isEmpty(), hostDirectory + " holds no replica");
-        Path any = Objects.requireNonNull(host.replicas().get(covered.first()));
+        Path any = Objects.requireNonNull(host.directoryOf(covered.first()));
         int hashSlotGroups = GroupName.parse(
                         SurvivingLog.ownerOf(new FileStorage(any)).cluster())
                 .map(GroupName::hashSlotGroups)

@@ -99,7 +99,7 @@ public final class HostReadiness {
     boolean servesAllCommands() {
         Placement placement = host.placement();
         return isInPlacement(placement)
-                && !hasGroup(placement, lacks(DriverStatus::ready).or(group -> !hasHadLeader(group)));
+                && !hasGroup(placement, lacks(DriverStatus::ready).or(this::awaitsFirstLeader));
     }
 
     static boolean hangs(NodeHandle<?> replica) {
@@ -111,9 +111,10 @@ public final class HostReadiness {
                 && !host.placementNode.runtime().status().loading();
     }
 
-    private static boolean hasHadLeader(GroupRecord group) {
-        GroupRecord.Log log = group.log();
-        return log == null ? !isAwaited(group) : !log.leader().isNone();
+    private boolean awaitsFirstLeader(GroupRecord group) {
+        return group.log() == null
+                ? isAwaited(group)
+                : !group.hasHadLeader() && !host.core.dormant().settings.includesNewGroups();
     }
 
     /** A group from {@code createGroup} is not awaited, because it may wait for a dead host indefinitely. */

@@ -108,7 +108,7 @@ final class DormancySteps {
             if (row == null || row.claim().incarnation().isWitness() != isWitness) {
                 return false;
             }
-            dormant.addStored(row);
+            dormant.addUnstarted(row);
             work.directories().register(row);
             return true;
         });
@@ -154,10 +154,14 @@ final class DormancySteps {
         } else if (entry.state() != State.DORMANT || (wasPlacementRecent && !needsNothing(row, placement))) {
             dormant.wake(row.group());
             dormant.endClaim(row);
-            replica.begin(() -> {
-                dormant.store();
-                return work.close(row.directory(), null, "");
-            });
+            if (replica.staysReserved) {
+                replica.staysReserved = false;
+            } else {
+                replica.begin(() -> {
+                    dormant.store();
+                    return work.close(row.directory(), null, "");
+                });
+            }
         }
     }
 
@@ -176,6 +180,7 @@ final class DormancySteps {
                 && replica.assignment() == row.assignment()
                 && replica.incarnation().equals(row.claim().incarnation())
                 && group.isAtTarget()
+                && !(row.isReserved() && group.hasHadLeader())
                 && (!group.isPinned()
                         || group.target().get(0).equals(row.leader().node()))
                 && group.voters().containsAll(row.peers())
@@ -274,7 +279,11 @@ final class DormancySteps {
                 .orElse(groups.isEmpty() ? 0 : groups.get(0));
         DormantReplicas.Entry entry = dormant.entryOf(lastChecked);
         LocalReplica replica = replicas.get(lastChecked);
-        if (entry != null && replica != null && replica.isDormant() && !replica.hasPendingStep()) {
+        if (entry != null
+                && replica != null
+                && replica.isDormant()
+                && !replica.hasPendingStep()
+                && !replica.staysReserved) {
             closeAndCheck(replica, entry.row());
         }
     }

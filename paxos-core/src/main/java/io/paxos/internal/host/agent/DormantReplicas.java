@@ -36,9 +36,10 @@ public final class DormantReplicas {
      *
      * @param unusedMillis the time without a command or a read
      * @param replicasMin a host with fewer replicas keeps them all running
+     * @param includesNewGroups whether the groups of a new cluster start only at their first request
      */
-    public record DormancySettings(long unusedMillis, int replicasMin) {
-        public static final DormancySettings OFF = new DormancySettings(0, Integer.MAX_VALUE);
+    public record DormancySettings(long unusedMillis, int replicasMin, boolean includesNewGroups) {
+        public static final DormancySettings OFF = new DormancySettings(0, Integer.MAX_VALUE, false);
     }
 
     /** The services of the host's process. */
@@ -69,7 +70,7 @@ public final class DormantReplicas {
         volatile boolean hasMismatch;
     }
 
-    final DormancySettings settings;
+    public final DormancySettings settings;
 
     /** The groups that have left the state {@code DORMANT}. */
     final GroupSignals woken = new GroupSignals();
@@ -162,8 +163,11 @@ public final class DormantReplicas {
         }
     }
 
+    /** A reserved replica has no state that another build could fail to read. */
     void awaitAll() {
-        groups().forEach(group -> advance(group, State.AWAITED));
+        entries.toMap().values().stream()
+                .filter(entry -> !entry.row.isReserved())
+                .forEach(entry -> advance(entry.row.group(), State.AWAITED));
     }
 
     /** Moves a replica to a later state. */
@@ -171,7 +175,7 @@ public final class DormantReplicas {
         Entry entry = entries.get(group);
         if (entry != null && entry.state.compareTo(next) < 0) {
             entries.set(group, new Entry(entry.row, next, entry.started));
-            if (next == State.DORMANT || entry.state == State.DORMANT) {
+            if ((next == State.DORMANT || entry.state == State.DORMANT) && !entry.row.isReserved()) {
                 changes++;
             }
             woken.add(group);
@@ -228,8 +232,8 @@ public final class DormantReplicas {
         advance(group, matches ? State.DORMANT : State.WAKING);
     }
 
-    /** Adds a row of an earlier process. */
-    void addStored(Row row) {
+    /** Adds the row of a replica that has not run in this process. */
+    void addUnstarted(Row row) {
         entries.set(row.group(), new Entry(row, State.DORMANT, new CompletableFuture<>()));
         beginClaim(row);
     }
@@ -332,7 +336,7 @@ public final class DormantReplicas {
 
     private synchronized List<Row> dormantRows() {
         return entries.toMap().values().stream()
-                .filter(entry -> entry.state == State.DORMANT)
+                .filter(entry -> entry.state == State.DORMANT && !entry.row.isReserved())
                 .map(Entry::row)
                 .toList();
     }

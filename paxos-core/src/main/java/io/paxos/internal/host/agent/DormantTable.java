@@ -58,6 +58,11 @@ public record DormantTable(long boot, long clockMillis, List<Row> rows) {
             return ReplicaDirectory.of(group, assignment);
         }
 
+        /** Returns whether the replica has never started. Its {@link Reservation} then replaces the stored row. */
+        boolean isReserved() {
+            return claim.ballot().isNone();
+        }
+
         MemberId leader() {
             return claim.ballot().owner();
         }

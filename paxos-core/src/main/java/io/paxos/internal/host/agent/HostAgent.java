@@ -63,6 +63,7 @@ public final class HostAgent {
     private final HostSplits splits;
     private final AgentPlans plans;
     private final DormancySteps dormancy;
+    private final BulkFounding founding;
 
     private HostIdentity identity;
     private boolean isBound;
@@ -101,6 +102,7 @@ public final class HostAgent {
         this.splits = new HostSplits(self, ports, directories, replicas, settings.electionTimeoutMillis());
         this.plans = new AgentPlans(self, settings, ports);
         this.dormancy = new DormancySteps(self, dormant, work, replicas, active, settings.electionTimeoutMillis());
+        this.founding = new BulkFounding(self, dormant, work, replicas);
         dormancy.openDirectories(settings.isWitness())
                 .forEach((group, found) -> replicas.put(group, newReplica(group, found)));
         requireRoleOfDirectories();
@@ -178,6 +180,9 @@ public final class HostAgent {
         usage.observe(placement, nowMillis);
         boolean isPlacementRecent = placementNode.ready() && !plans.hasWrongRole(placement);
         dormancy.activateDue(placementNode, isPlacementRecent, random);
+        if (isPlacementRecent) {
+            founding.reserveNew(active.values(), placement, random);
+        }
         advanceReplicas(placement, isPlacementRecent, nowMillis);
         absences.observe(placement.hosts().keySet(), host -> host.equals(self) || ports.isReachable(host), nowMillis);
         HostReports reports = new HostReports(placement, self, random);
@@ -248,6 +253,7 @@ public final class HostAgent {
         int starting = 0;
         for (LocalReplica replica : active.values()) {
             replica.collect(nowMillis);
+            founding.follow(replica, placement);
             dormancy.follow(replica, placement, nowMillis);
             if (replica.condition.hasFailed() && placement.replicaOf(replica.group, self) != null) {
                 failed.add(replica.group);

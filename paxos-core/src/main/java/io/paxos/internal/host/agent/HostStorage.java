@@ -25,6 +25,9 @@ public interface HostStorage {
         return 1_024;
     }
 
+    /** Creates an empty directory. The next {@link #force} makes it durable. */
+    void createEmpty(String name) throws IOException;
+
     /** Renames a directory atomically. The new name must be free. */
     void rename(String from, String to) throws IOException;
 

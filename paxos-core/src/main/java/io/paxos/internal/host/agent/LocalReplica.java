@@ -114,6 +114,9 @@ final class LocalReplica {
     /** Whether the placement did not list the directory at the last step. */
     private boolean isUnlisted;
 
+    /** Whether the replica is dormant before its first start. See {@link BulkFounding}. */
+    boolean staysReserved;
+
     /** Null until {@link DormancySteps} has seen the running node asleep. */
     DormancySteps.@Nullable Disuse disuse;
 
@@ -202,7 +205,7 @@ final class LocalReplica {
     }
 
     boolean isDormant() {
-        return directory != null && directory.isUnread();
+        return staysReserved || (directory != null && directory.isUnread());
     }
 
     /** Returns whether the replica is ready, has failed or is deleted, or has waited long enough for its group. */
@@ -419,7 +422,12 @@ final class LocalReplica {
     private void advanceDirectory(ReplicaStep step, ReplicaDirectory current, Placement placement, long nowMillis) {
         HostedNode running = node;
         GroupRecord.Log log = logOf(placement);
-        if (step.removes()) {
+        Reservation reservation = current.reservation();
+        if (reservation != null && step != ReplicaStep.WAIT) {
+            if (hasTurn()) {
+                begin(() -> work.redeem(current, reservation));
+            }
+        } else if (step.removes()) {
             begin(() -> work.remove(current, running, placement, self));
         } else if (running != null) {
             supervise(running, current, log, nowMillis);
@@ -486,11 +494,14 @@ final class LocalReplica {
 
     /** No step may be pending. */
     void begin(Supplier<ReplicaWork.Result> step) {
+        await(work.ports().runInBackground(step));
+    }
+
+    /** Like {@link #begin}, for a step that already runs. */
+    void await(CompletableFuture<ReplicaWork.Result> step) {
         ReplicaDirectory before = directory;
         node = null;
-        pending = work.ports()
-                .runInBackground(step)
-                .exceptionally(thrown -> new ReplicaWork.Result(
-                        before, null, ReplicaWork.describe(Objects.requireNonNullElse(thrown.getCause(), thrown))));
+        pending = step.exceptionally(thrown -> new ReplicaWork.Result(
+                before, null, ReplicaWork.describe(Objects.requireNonNullElse(thrown.getCause(), thrown))));
     }
 }

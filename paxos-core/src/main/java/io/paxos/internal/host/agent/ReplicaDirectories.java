@@ -54,7 +54,8 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
     SortedMap<Integer, ReplicaDirectory> open(Predicate<ReplicaDirectory> isDormant) throws IOException {
         storage.force(); // The last process may have died between a rename and its force.
         SortedMap<Integer, ReplicaDirectory> found = new TreeMap<>();
-        for (String name : storage.list()) {
+        List<String> names = storage.list();
+        for (String name : names) {
             if (LEFTOVER.matcher(name).matches()) {
                 storage.delete(name);
             } else if (name.endsWith(KEPT_SUFFIX)) {
@@ -67,6 +68,16 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
             if (other != null) {
                 throw new IOException(storage.directory(name) + " and " + other.name()
                         + " are replicas of the same group; move away the one that was copied here");
+            }
+        }
+        for (String name : names) {
+            Reservation reservation = Reservation.named(name).orElse(null);
+            if (reservation != null && found.containsKey(reservation.group())) {
+                storage.delete(name); // A copy has brought it back. It must not outlive the directory.
+                storage.force();
+            } else if (reservation != null) {
+                journals.sharing().register(reservation.incarnation(), reservation.nameIn(cluster));
+                found.put(reservation.group(), reservation.toDirectory(cluster, self));
             }
         }
         if (!found.isEmpty()) {
@@ -89,13 +100,13 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
         return !storage.isMarked() && storage.list().stream().allMatch(ForeignFiles::isForeign);
     }
 
-    /** Reads the identity again. Returns null if the directory is missing or empty. */
+    /** Reads the identity again. Returns null if the directory is missing or empty, and not reserved. */
     @Nullable
     ReplicaDirectory read(ReplicaDirectory directory) {
         Storage files = storage.directory(directory.name());
         try {
             if (files.list().isEmpty()) {
-                return null;
+                return directory.reservation() == null ? null : directory;
             }
             if (!directory.damage().isEmpty()) {
                 storage.force(); // The failure may have come between a rename and its force.
@@ -107,7 +118,7 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
                             .isPresent();
             checkIo(isOwn, files + " belongs to " + owner.member().node() + " of " + owner.cluster());
             long forkSlot = owner.isActivated() ? 0 : Fork.slotIn(files, storage.storesIn(directory.name()));
-            return new ReplicaDirectory(directory.group(), directory.assignment(), owner, "", forkSlot);
+            return new ReplicaDirectory(directory.group(), directory.assignment(), owner, "", forkSlot, null);
         } catch (IOException | RuntimeException unreadable) {
             return new ReplicaDirectory(
                     directory.group(), directory.assignment(), null, ReplicaWork.describe(unreadable));
@@ -182,6 +193,15 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
             SegmentedJournal.format(storage.directory(temporary), name, self, incarnation);
         }
         publish(temporary, directory);
+    }
+
+    /** Stores the reservations of new replicas with one force. */
+    void reserve(List<Reservation> reservations) throws IOException {
+        for (Reservation reservation : reservations) {
+            storage.createEmpty(reservation.name());
+        }
+        storage.mark();
+        storage.force();
     }
 
     /** Gives a complete directory the name of a replica. */

@@ -19,14 +19,20 @@ import org.jspecify.annotations.Nullable;
  * @param owner its identity; null if that cannot be read
  * @param damage why the identity cannot be read, or the empty string
  * @param forkSlot the slot of its parent's state, if it holds that and has not joined its group yet; otherwise 0
+ * @param reservation null unless the directory is only reserved
  */
 public record ReplicaDirectory(
-        int group, long assignment, JournalInspection.@Nullable Owner owner, String damage, long forkSlot) {
+        int group,
+        long assignment,
+        JournalInspection.@Nullable Owner owner,
+        String damage,
+        long forkSlot,
+        @Nullable Reservation reservation) {
     private static final Pattern NAME = Pattern.compile("([1-9]\\d{0,6})-([1-9]\\d{0,17})");
 
     /** Describes a directory without a fork. */
     public ReplicaDirectory(int group, long assignment, JournalInspection.@Nullable Owner owner, String damage) {
-        this(group, assignment, owner, damage, 0);
+        this(group, assignment, owner, damage, 0, null);
     }
 
     /** Returns an unread directory, or empty if the name is not that of a replica. */
@@ -43,6 +49,11 @@ public record ReplicaDirectory(
 
     public String name() {
         return group + "-" + assignment;
+    }
+
+    /** Returns this directory without its identity, which is unknown after this failure. */
+    ReplicaDirectory after(Throwable failure) {
+        return new ReplicaDirectory(group, assignment, null, ReplicaWork.describe(failure), 0, reservation);
     }
 
     /** Returns whether the host has not tried to read the identity. */

@@ -16,7 +16,9 @@ import io.paxos.model.NodeId;
 import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the steps that use the disk. They run in the background, one at a time for each group. */
@@ -49,6 +51,29 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
     Result format(ReplicaDirectory wanted, int hashSlotGroups, Incarnation incarnation) {
         ports.onNewDirectory(wanted.group());
         return attempt(wanted, () -> directories.format(wanted, hashSlotGroups, incarnation));
+    }
+
+    /** Returns the results by group. If the force fails, each replica must get its directory before it is reported. */
+    Map<Integer, Result> reserve(List<Reservation> reservations) {
+        Map<Integer, Result> results = new TreeMap<>();
+        for (Reservation reservation : reservations) {
+            ports.onNewDirectory(reservation.group());
+            ReplicaDirectory reserved = reservation.toDirectory(directories.cluster(), directories.self());
+            results.put(reservation.group(), new Result(reserved, null, ""));
+        }
+        try {
+            directories.reserve(reservations);
+        } catch (IOException | RuntimeException failed) {
+            results.replaceAll((group, result) ->
+                    new Result(Objects.requireNonNull(result.directory()).after(failed), null, ""));
+        }
+        return results;
+    }
+
+    /** Gives a reserved replica its directory. */
+    Result redeem(ReplicaDirectory directory, Reservation reservation) {
+        return attempt(
+                directory, () -> reservation.redeem(directories.storage(), directories.cluster(), directories.self()));
     }
 
     Result publishRestored(String source, ReplicaDirectory wanted) {
@@ -171,8 +196,7 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
             operation.run();
             return new Result(directories.read(directory), null, "");
         } catch (IOException | RuntimeException failed) {
-            var unsure = new ReplicaDirectory(directory.group(), directory.assignment(), null, describe(failed));
-            return new Result(directories.read(unsure), null, describe(failed));
+            return new Result(directories.read(directory.after(failed)), null, describe(failed));
         }
     }
 

@@ -115,6 +115,16 @@ public record GroupRecord(
         return phase == Phase.FOUNDING && lineage.origin() != null;
     }
 
+    /** Returns whether this is one of a new cluster's groups, which has no log yet. */
+    public boolean awaitsClusterFounding() {
+        return phase == Phase.FOUNDING && hashSlots.count() > 0 && lineage.origin() == null;
+    }
+
+    /** Returns whether a leader of the current log has been reported. */
+    public boolean hasHadLeader() {
+        return log != null && !log.leader().isNone();
+    }
+
     /** Returns whether the group has no log until a restore ends. */
     public boolean isStopped() {
         return phase == Phase.STOPPED || phase == Phase.RESTORING;

@@ -79,6 +79,11 @@ public final class FileHostStorage implements HostStorage {
     }
 
     @Override
+    public void createEmpty(String name) throws IOException {
+        tree.createDirectory(name);
+    }
+
+    @Override
     public void rename(String from, String to) throws IOException {
         tree.rename(from, to);
     }

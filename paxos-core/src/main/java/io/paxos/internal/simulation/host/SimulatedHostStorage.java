@@ -4,6 +4,7 @@ package io.paxos.internal.simulation.host;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.internal.host.agent.HostStorage;
+import io.paxos.internal.host.agent.Reservation;
 import io.paxos.internal.simulation.world.DirectoryEntries;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.internal.simulation.world.SimulatedTree;
@@ -67,7 +68,8 @@ public final class SimulatedHostStorage implements HostStorage {
     @Override
     public List<String> list() {
         return entries.current().entrySet().stream()
-                .filter(directory -> !directory.getValue().list().isEmpty())
+                .filter(entry ->
+                        !entry.getValue().list().isEmpty() || entry.getKey().endsWith(Reservation.SUFFIX))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -88,6 +90,12 @@ public final class SimulatedHostStorage implements HostStorage {
     @Override
     public SimulatedTree storesIn(String name) {
         return directory(name).stores();
+    }
+
+    @Override
+    public void createEmpty(String name) throws IOException {
+        power.failIfPowerIsCut();
+        var unused = directory(name);
     }
 
     @Override

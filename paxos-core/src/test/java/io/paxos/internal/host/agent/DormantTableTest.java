@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@link DormantReplicas} keeps its table in step with its replicas. */
 class DormantTableTest {
-    private static final DormancySettings ON = new DormancySettings(1, 1);
+    private static final DormancySettings ON = new DormancySettings(1, 1, false);
     private static final MemberId SELF = new MemberId(new NodeId(1), new Incarnation(11));
 
     private final SimulatedDisk root = new SimulatedDisk("root", new SplittableRandom(1));
@@ -42,7 +42,7 @@ class DormantTableTest {
     private DormantReplicas restart(long boot) {
         var started = new DormantReplicas(ON, root, HostParts.newBeats(), platform);
         DormantTable table = started.load();
-        table.rows().forEach(started::addStored);
+        table.rows().forEach(started::addUnstarted);
         started.begin(boot, table);
         return started;
     }

@@ -217,6 +217,11 @@ class LocalReplicaTest {
         }
 
         @Override
+        public void createEmpty(String name) throws IOException {
+            files.createEmpty(name);
+        }
+
+        @Override
         public DirectoryTree storesIn(String name) {
             return files.storesIn(name);
         }

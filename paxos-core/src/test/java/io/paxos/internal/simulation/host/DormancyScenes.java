@@ -3,6 +3,7 @@ package io.paxos.internal.simulation.host;
 
 import io.paxos.internal.host.agent.DormantReplicas.DormancySettings;
 import io.paxos.internal.host.agent.DormantTable;
+import io.paxos.internal.host.agent.Reservation;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementPlanner;
 import io.paxos.internal.host.placement.PlannedHost;
@@ -22,6 +23,7 @@ import java.util.SplittableRandom;
  *
  * <ul>
  *   <li>{@code RowsDescribeDirectories}: the stored table never lists a running replica. This holds at all times.
+ *   <li>{@code ReservationsAreUnused}: no reservation exists next to a running replica. This holds at all times too.
  *   <li>{@code DormantReplicasStayClosed}: a restart of all hosts starts only the first dormant replica of each.
  *   <li>{@code LaggingReplicasWake}: a dormant replica that has missed a slot catches up without a request.
  *   <li>{@code RequestsWakeGroups}: a request at one replica gives its group a leader.
@@ -40,13 +42,18 @@ public final class DormancyScenes {
     private final long timeoutMillis;
 
     private boolean hasPlayedScene;
+    private boolean hasSeenReservation;
 
-    /** Call it before the run begins. */
-    public DormancyScenes(HostRun<?, ?, ?> run) {
+    /**
+     * Call it before the run begins.
+     *
+     * @param includesNewGroups whether the groups are dormant from their founding
+     */
+    public DormancyScenes(HostRun<?, ?, ?> run, boolean includesNewGroups) {
         this.cluster = run.cluster();
         this.random = cluster.scheduler().independentRandom("dormancy");
         this.timeoutMillis = cluster.config().electionTimeoutMaxMillis();
-        cluster.setDormancy(new DormancySettings(random.nextLong(2 * timeoutMillis), 1));
+        cluster.setDormancy(new DormancySettings(random.nextLong(2 * timeoutMillis), 1, includesNewGroups));
         cluster.scheduler().after(1, this::changeLoad);
         cluster.scheduler().after(1, this::checkRows);
         run.setExtraScene(this::play);
@@ -55,6 +62,10 @@ public final class DormancyScenes {
     /** Returns whether a whole group became dormant after the faults. */
     public boolean hasPlayedScene() {
         return hasPlayedScene;
+    }
+
+    public boolean hasSeenReservation() {
+        return hasSeenReservation;
     }
 
     private List<SimulatedGroup<?, ?, ?>> groups() {
@@ -89,7 +100,20 @@ public final class DormancyScenes {
                         "the table of " + host.id() + " lists the running replica of group " + row.group());
             }
         }
+        cluster.processes().forEach(this::checkReservations);
         cluster.scheduler().after(500 * timeoutMillis, this::checkRows);
+    }
+
+    private void checkReservations(SimulatedHostProcess process) {
+        for (String name : cluster.host(process.id()).storage().list()) {
+            Reservation.named(name).ifPresent(reservation -> {
+                hasSeenReservation = true;
+                cluster.require(
+                        process.core().replica(reservation.group()) == null,
+                        "ReservationsAreUnused",
+                        process.id() + " keeps " + name + " next to a running replica");
+            });
+        }
     }
 
     private static List<DormantTable.Row> storedRowsOf(SimulatedHost host) {

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * @param witnesses the hosts whose replicas have no state
  * @param failed why replicas have failed on {@code self}, by group
  * @param reported the failures that the hosts have stored in the placement
- * @param dormant the groups whose replica on {@code self} is dormant
+ * @param dormant the groups whose replica on {@code self} is dormant, and those elsewhere that have never started
  */
 public record LayoutReport(
         NodeId self,
