@@ -10,6 +10,7 @@ import java.util.List;
  * Measures the founding of groups. Only the first round of each system has new JVMs.
  *
  * <pre>
+ * ready_s      from empty directories until the servers are ready
  * found_s      from empty directories until each group has acknowledged a write
  * replica_ms   processor time of the servers, per replica
  * </pre>
@@ -30,15 +31,18 @@ final class FoundingRounds {
                 }
             }
         }
-        table.printMedians("found_s", "replica_ms");
+        table.printMedians("ready_s", "found_s", "replica_ms");
     }
 
     private static Measures measureRound(Testbed testbed, int groups) throws IOException, InterruptedException {
         Measures before = usageOf(testbed);
-        testbed.found(groups);
+        testbed.startServers(groups);
+        double readySeconds = System.nanoTime() / 1e9 - before.get("seconds");
+        testbed.writeToEach();
         Measures used = usageOf(testbed).minus(before);
         testbed.verifyAndRemove();
         return new Measures()
+                .add("ready_s", readySeconds)
                 .add("found_s", used.get("seconds"))
                 .add("replica_ms", used.get("host_us") / 1_000 / groups / SERVERS)
                 .add("kernel_pct", 100 * used.get("host_kernel_us") / used.get("host_us"))

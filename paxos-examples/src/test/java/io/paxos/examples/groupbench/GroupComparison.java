@@ -83,9 +83,11 @@ public final class GroupComparison {
     }
 
     private static Testbed startOwn(GroupComparisonOptions options, Path home, int system) throws IOException {
+        List<String> command = commandOf(options, System.getProperty("java.class.path"), ownMainClass(options));
+        command.add(1, "-D" + PaxosReplicas.BULK_PROPERTY + "=" + options.foundsInBulk);
         return new Testbed(
                 home,
-                commandOf(options, System.getProperty("java.class.path"), ownMainClass(options)),
+                command,
                 groups -> new ClusterShape(groups, options.firstPortOf(system), options.heartbeatMillis));
     }
 

@@ -80,6 +80,9 @@ final class GroupComparisonOptions {
     @Option(names = "--other-unshared", description = "Adds the system 'other': this library with sharedForce(false).")
     boolean isOtherUnshared;
 
+    @Option(names = "--bulk", description = "For founding: the system 'paxos' sets dormantAtFounding.")
+    boolean foundsInBulk;
+
     @Option(names = "--other-jvm", split = ",", description = "Adds the system 'other', with these further options.")
     List<String> otherJvm = List.of();
 

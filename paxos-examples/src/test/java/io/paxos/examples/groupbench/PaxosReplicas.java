@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** One host. It has the default settings, except for a short {@code leaderWait}, which spreads the leaders sooner. */
 final class PaxosReplicas implements MeasuredServer {
     static final String UNSHARED_PROPERTY = "groupbench.unshared";
+    static final String BULK_PROPERTY = "groupbench.bulk";
     static final String DORMANT_PROPERTY = "groupbench.dormant";
 
     private final LongAdder forces = new LongAdder();
@@ -53,6 +54,9 @@ final class PaxosReplicas implements MeasuredServer {
         }
         if (Boolean.getBoolean(DORMANT_PROPERTY)) {
             builder.dormantAfter(Duration.ofSeconds(20));
+        }
+        if (Boolean.getBoolean(BULK_PROPERTY)) {
+            builder.dormantAtFounding(true);
         }
         host = builder.start();
         endpoint = NettyClientEndpoint.on(ADDRESS, PaxosSystem.clientPort(shape, server))

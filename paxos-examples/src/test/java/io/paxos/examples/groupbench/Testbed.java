@@ -66,6 +66,11 @@ final class Testbed {
     void found(int groups) throws IOException, InterruptedException {
         startServers(groups);
         awaitSpread();
+        writeToEach();
+    }
+
+    /** Connects the client, and writes once to each group. */
+    void writeToEach() throws IOException {
         sendShape(client);
         client.ask("connect");
         client.ask("write-to-each");
@@ -81,7 +86,8 @@ final class Testbed {
         client = servers.get(leader);
     }
 
-    private void startServers(int groups) throws IOException, InterruptedException {
+    /** Starts the servers on empty directories, and waits until they are ready. */
+    void startServers(int groups) throws IOException, InterruptedException {
         signalAll("CONT");
         shape = shapeByGroups.apply(groups);
         for (int server = 1; server <= SERVERS; server++) {
