@@ -36,7 +36,10 @@ class NodeBuilderTest {
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
-                mistake(builder -> builder.node("n4"), "node: n4 is not one of the founding voters [n1, n2, n3]"),
+                mistake(
+                        builder -> builder.node("n4"),
+                        "node: n4 is not one of the founding voters [n1, n2, n3]. To add a node to a running"
+                                + " cluster, start it with join(true) or --join"),
                 mistake(builder -> builder.voters("n1", "n1"), "founding voters: n1 is named twice, or is none"),
                 mistake(builder -> builder.voters(List.of()), "founding voters: 0 is outside the allowed range 1..31"),
                 mistake(
@@ -55,7 +58,7 @@ class NodeBuilderTest {
                 mistake(
                         builder -> builder.node("n9").learners("n4", "n5"),
                         "node: n9 is not one of the founding voters [n1, n2, n3], nor of the founding learners [n4,"
-                                + " n5]"),
+                                + " n5]. To add a node to a running cluster, start it with join(true) or --join"),
                 mistake(builder -> builder.learners("n4", "n4"), "founding learners: n4 is named twice, or is none"),
                 mistake(
                         builder -> builder.learners("n3"),

@@ -261,7 +261,10 @@ class PaxosNodeTest {
             NodeHealth health = alone.health();
             assertTrue(health.isLive());
             assertFalse(health.isReady());
-            assertEquals(List.of("the cluster is not founded yet; waiting for [n2, n3]"), health.reasons());
+            assertEquals(
+                    List.of("the cluster is not founded yet; waiting for [n2, n3]. To add a node to a running"
+                            + " cluster, start it with join(true) or --join"),
+                    health.reasons());
             NoLeaderException notReady =
                     assertThrows(NoLeaderException.class, () -> alone.awaitReady(Duration.ofMillis(10)));
             assertTrue(notReady.getMessage().contains("waiting for [n2, n3]"), notReady.getMessage());
@@ -427,6 +430,7 @@ class PaxosNodeTest {
                 .build()) {
             NodeStartException failure = assertThrows(NodeStartException.class, () -> cluster.start(1));
             assertTrue(failure.getMessage().contains("formatIfEmpty(true)"), failure.getMessage());
+            assertTrue(failure.getMessage().contains("start it with join(true)"), failure.getMessage());
             assertFalse(Files.exists(cluster.directory(1)));
             PaxosNode.format(cluster.directory(1), new ClusterId("test"), new NodeId(1));
             cluster.start(1).awaitReady(TIMEOUT);

@@ -8,6 +8,8 @@ import io.paxos.model.NodeId;
 /** Messages for a node whose configuration differs from its cluster's initial membership. */
 public final class PlanMismatch {
 
+    public static final String JOIN_ADVICE = "To add a node to a running cluster, start it with join(true) or --join";
+
     private PlanMismatch() {}
 
     /** Returns the text for an existing member, which ignores its configuration and uses the stored membership. */
@@ -33,8 +35,8 @@ public final class PlanMismatch {
         if (actualPlan.isLearner(self)) {
             return report + ". Configure these values";
         }
-        return "this node is not a founding member: " + report + ". Start it with an empty directory and join."
-                + " Then run `" + command + " add`, or `" + command
+        return "this node is not a founding member: " + report + ". Start it with an empty directory, and"
+                + " join(true) or --join. Then run `" + command + " add`, or `" + command
                 + " replace` if it is a voter that lost its directory";
     }
 }

@@ -116,7 +116,7 @@ class MembershipLearnerTest {
                         "this node is not a founding member:" + " n1 reports that the cluster was founded with"
                                 + " another plan: voters [n1, n2, n3], quorums majority, alpha 64. Start it with an"
                                 + " empty"
-                                + " directory and join. Then run `member add`,"
+                                + " directory, and join(true) or --join. Then run `member add`,"
                                 + " or `member replace` if it is a voter that lost its directory"))
                 .of(ofPlan().hear(A, new FollowAnswer(without, SEVEN, 0)));
     }

@@ -44,8 +44,8 @@ public record HostDirectory(Storage root, Closeable lock, HostIdentity identity,
         boolean mayFormat = configuration.formatIfEmpty() || configuration.join();
         if (HostIdentity.read(root) == null && !mayFormat) {
             throw new NodeStartException("directory " + root + " holds no host. If the cluster is new, call"
-                    + " formatIfEmpty(true). If the host ran before, mount its disk, or call join(true) and"
-                    + " replace it");
+                    + " formatIfEmpty(true). To add the host to a running cluster, call join(true). If it ran before,"
+                    + " mount its disk, or call join(true) and replace it");
         }
         Closeable lock = root.lock("lock");
         boolean isOpen = false;

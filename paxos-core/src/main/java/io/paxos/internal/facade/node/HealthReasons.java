@@ -2,6 +2,7 @@
 package io.paxos.internal.facade.node;
 
 import static io.paxos.internal.facade.ApiAccess.api;
+import static io.paxos.internal.protocol.PlanMismatch.JOIN_ADVICE;
 
 import io.paxos.JournalFinding;
 import io.paxos.NodeStatus;
@@ -153,7 +154,7 @@ public final class HealthReasons {
             return "a learner, and no voter has answered yet; asking " + status.waitingFor();
         }
         if (status.role() == NodeStatus.Role.FOUNDING) {
-            return "the cluster is not founded yet; waiting for " + status.waitingFor();
+            return "the cluster is not founded yet; waiting for " + status.waitingFor() + ". " + JOIN_ADVICE;
         }
         long slot = status.heldUpAt().orElse(Long.MAX_VALUE);
         if (slot > status.knownChosen() && slot < Long.MAX_VALUE) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
+import static io.paxos.internal.protocol.PlanMismatch.JOIN_ADVICE;
+
 import io.paxos.internal.protocol.PlanMismatch;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
@@ -82,7 +84,8 @@ public record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) 
     public @Nullable String firstStartObstacle(boolean join, boolean rejoin) {
         if (self.isNone() || !(join || plan.voters().contains(self) || plan.isLearner(self))) {
             return "node: " + self + " is not one of the founding voters " + plan.voters()
-                    + (plan.learners().isEmpty() ? "" : ", nor of the founding learners " + plan.learners());
+                    + (plan.learners().isEmpty() ? "" : ", nor of the founding learners " + plan.learners()) + ". "
+                    + JOIN_ADVICE;
         }
         if (rejoin && !join && plan.isLearner(self)) {
             return "rejoin: true, but " + self + " is one of the founding learners " + plan.learners()

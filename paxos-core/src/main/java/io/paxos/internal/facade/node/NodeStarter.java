@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
+import static io.paxos.internal.protocol.PlanMismatch.JOIN_ADVICE;
+
 import io.paxos.DiskStateMachine;
 import io.paxos.NodeStartException;
 import io.paxos.PaxosNode;
@@ -274,10 +276,11 @@ public final class NodeStarter {
         if (result == NodeStart.Preparation.FORMATTED) {
             logFormatted(start.directory(), start.cluster(), start.node());
         } else if (result == NodeStart.Preparation.LACKS_LOG) {
-            throw new NodeStartException("directory " + configuration.directory() + " holds no log of a node. If this"
-                    + " member is new, call formatIfEmpty(true) on the builder, or PaxosNode.format once; if it ran"
-                    + " before, its disk is lost or not mounted, and must not be formatted: mount it, or call"
-                    + " rejoin(true) to follow without a vote");
+            throw new NodeStartException("directory " + configuration.directory() + " holds no log of a node. If the"
+                    + " cluster is new, call formatIfEmpty(true) on the builder, or PaxosNode.format once. "
+                    + JOIN_ADVICE
+                    + ". If it ran before, its disk is lost or not mounted, and must not be formatted: mount it, or"
+                    + " call rejoin(true) to follow without a vote");
         }
     }
 
