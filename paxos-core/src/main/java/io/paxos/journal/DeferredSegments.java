@@ -3,6 +3,7 @@ package io.paxos.journal;
 
 import io.paxos.journal.RecoveryCase.Place;
 import io.paxos.model.SlotRange;
+import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -196,7 +197,7 @@ final class DeferredSegments {
 
     private ByteBuffer window() {
         if (window == null) {
-            window = ByteBuffer.allocateDirect(Recovery.WINDOW_BYTES_MAX);
+            window = StorageIo.allocateAligned(Recovery.WINDOW_BYTES_MAX);
         }
         return window;
     }

@@ -8,6 +8,7 @@ import io.paxos.journal.RecoveryCase.RecordState;
 import io.paxos.journal.RecoveryCase.SegmentState;
 import io.paxos.model.SlotRange;
 import io.paxos.storage.Storage;
+import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -176,7 +177,7 @@ final class Recovery {
         // Only a garbage collection frees direct memory, and a host recovers thousands of small logs.
         window = windowBytes < WINDOW_BYTES_MAX
                 ? ByteBuffer.allocate(windowBytes)
-                : ByteBuffer.allocateDirect(windowBytes);
+                : StorageIo.allocateAligned(windowBytes);
         for (int i = deferOldSegments(limits); i < limits.length; i++) {
             if (log.lastRecord() + 1 >= limits[i] || limits[i] <= identity.keptFrom()) {
                 superseded.add(segmentSequences.get(i));

@@ -3,6 +3,7 @@ package io.paxos.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Complete reads and writes on a {@link StorageFile}, whose single calls may transfer only part of a buffer. */
 public final class StorageIo {
@@ -13,14 +14,20 @@ public final class StorageIo {
     public static final int BLOCK_BYTES = 4096;
 
     /** Shared and off-heap, so that writing zeros needs no large allocation and no copy. */
-    private static final ByteBuffer ZEROS = allocateAligned(1 << 20).asReadOnlyBuffer();
+    private static volatile @Nullable ByteBuffer sharedZeros;
 
-    /** Allocates a direct buffer whose first byte is aligned to a block. */
+    /**
+     * Allocates a direct buffer whose first byte is aligned to a block.
+     *
+     * @throws OutOfMemoryError with the remedy
+     */
     public static ByteBuffer allocateAligned(int bytes) {
-        return ByteBuffer.allocateDirect(bytes + BLOCK_BYTES)
-                .alignedSlice(BLOCK_BYTES)
-                .limit(bytes)
-                .slice();
+        try {
+            ByteBuffer unaligned = ByteBuffer.allocateDirect(bytes + BLOCK_BYTES);
+            return unaligned.alignedSlice(BLOCK_BYTES).slice(0, bytes);
+        } catch (OutOfMemoryError shortage) {
+            throw new OutOfMemoryError(shortage.getMessage() + "; raise -XX:MaxDirectMemorySize");
+        }
     }
 
     /** Rounds a length up to a multiple of the block size, which must be a power of two. */
@@ -30,7 +37,10 @@ public final class StorageIo {
 
     /** Returns an aligned buffer of zeros, at most 1 MiB long. */
     public static ByteBuffer zeros(int count) {
-        return ZEROS.duplicate().limit(count);
+        if (sharedZeros == null) { // A failure in a static initializer would make this class unusable.
+            sharedZeros = allocateAligned(1 << 20).asReadOnlyBuffer();
+        }
+        return sharedZeros.duplicate().limit(count);
     }
 
     /** Writes everything that remains in the buffer. */

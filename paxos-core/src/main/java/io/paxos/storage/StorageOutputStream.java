@@ -14,7 +14,7 @@ public final class StorageOutputStream extends OutputStream {
     private static final long FORCE_EVERY_BYTES = 64 << 20;
 
     private final StorageFile file;
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    private final ByteBuffer buffer = StorageIo.allocateAligned(BUFFER_BYTES);
     private long position;
     private long forcedPosition;
 

@@ -36,6 +36,7 @@ import io.paxos.model.NodeId;
 import io.paxos.snapshot.DivergenceMarker;
 import io.paxos.storage.FileStorage;
 import io.paxos.storage.Storage;
+import io.paxos.storage.StorageIo;
 import io.paxos.storage.UnusableStateException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -228,6 +229,7 @@ public final class NodeStarter {
         Path directory = configuration.directory();
 
         try {
+            StorageIo.zeros(0); // If direct memory is short, the start fails, and not the first write.
             boolean formatted = SegmentedJournal.isFormatted(storage);
             boolean hasStore = DirectoryProbes.hasStore(directory);
             if (hasStore && !(configuration.stateMachine() instanceof DiskStateMachine)) {
@@ -247,6 +249,8 @@ public final class NodeStarter {
             return journal;
         } catch (IOException failed) {
             throw new NodeStartException("directory " + directory + " cannot be opened: " + messageOf(failed), failed);
+        } catch (OutOfMemoryError shortage) {
+            throw new NodeStartException("the JVM lacks memory for the log: " + shortage.getMessage(), shortage);
         }
     }
 
