@@ -35,7 +35,7 @@ public final class RawConnection implements AutoCloseable {
                         : context.getSocketFactory().createSocket(loopback, port));
     }
 
-    static SSLContext contextOf(TlsFiles files) throws IOException {
+    public static SSLContext contextOf(TlsFiles files) throws IOException {
         return files.load(InstantSource.system()).context();
     }
 

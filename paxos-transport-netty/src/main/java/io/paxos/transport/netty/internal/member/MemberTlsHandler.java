@@ -9,6 +9,7 @@ import javax.net.ssl.SSLEngine;
 final class MemberTlsHandler extends SslHandler {
     MemberTlsHandler(SSLEngine engine, Executor handshakeExecutor) {
         super(engine, handshakeExecutor);
+        setDiscardAfterReads(1); // By default, a busy connection keeps up to 2 MiB of records that it has decrypted.
     }
 
     /** Call this on the connection's event loop. */
