@@ -107,6 +107,17 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     InboundConnection(TransportContext local, PeerListener listener) {
         this.local = local;
         this.listener = listener;
+        setCumulator((allocator, collected, in) -> MERGE_CUMULATOR.cumulate(allocator, toHeapIfShort(collected), in));
+    }
+
+    /** A growing buffer briefly needs three times the size of its frame. Without that memory, each repetition fails. */
+    private ByteBuf toHeapIfShort(ByteBuf collected) {
+        if (!local.pieces().isMemoryShort() || !collected.isDirect() || !collected.isReadable()) {
+            return collected;
+        }
+        ByteBuf copy = Unpooled.buffer().writeBytes(collected);
+        collected.release();
+        return copy;
     }
 
     @Override
@@ -392,6 +403,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         Throwable reason = FailureText.unwrap(cause);
+        local.pieces().onFailure(reason);
         if (reason instanceof SSLException failed) {
             onTlsFailure(failed);
         }

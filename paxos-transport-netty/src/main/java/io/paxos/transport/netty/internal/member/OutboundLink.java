@@ -352,6 +352,7 @@ public final class OutboundLink implements PeerConnector.Listener {
             }
         } catch (RuntimeException | OutOfMemoryError failed) {
             buffer.release();
+            local.pieces().onFailure(failed);
             // Netty reports exhausted direct memory as OutOfMemoryError. Treat it like a full budget.
             LOG.error(
                     "{}: dropped {} frames for {} that could not be encoded",
@@ -374,6 +375,7 @@ public final class OutboundLink implements PeerConnector.Listener {
                     sizer.onWritten(encodedBytes, System.nanoTime());
                 }
             } else {
+                local.pieces().onFailure(written.cause());
                 drop(count, bytes);
             }
             onWriteDone(channel, sendQueue, queueBytes);

@@ -12,15 +12,19 @@ import io.paxos.message.FrameCodec;
 import io.paxos.model.PieceMemory;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lends direct buffers for the snapshot pieces of one transport, in both directions and for all groups. Pieces beyond
- * its bound use the heap, so no transfer waits for another. Thread-safe.
+ * its bound use the heap, so no transfer waits for another. After a shortage of memory, all pieces do. Thread-safe.
  */
 public final class PiecePool {
+    private static final Logger LOG = LoggerFactory.getLogger(PiecePool.class);
 
     /** Upper bound of the borrowed bytes. The largest window of a transfer with the default settings fits. */
     static final int BYTES_MAX = 16 << 20;
@@ -31,6 +35,9 @@ public final class PiecePool {
     private final Semaphore freeBytes = new Semaphore(BYTES_MAX);
 
     private volatile boolean isLending;
+
+    /** Stays set, because each failed allocation blocks its thread for half a second and a full garbage collection. */
+    private final AtomicBoolean isMemoryShort = new AtomicBoolean();
 
     public PiecePool(ByteBufAllocator allocator) {
         this.allocator = allocator;
@@ -45,14 +52,26 @@ public final class PiecePool {
     /** Returns memory with one reference, or null if the piece must use the heap. */
     @Nullable
     PieceMemory allocate(int length) {
-        if (!isLending || length == 0 || !freeBytes.tryAcquire(length)) {
+        if (!isLending || isMemoryShort.get() || length == 0 || !freeBytes.tryAcquire(length)) {
             return null;
         }
         try {
             return new PooledPiece(allocator.directBuffer(length, length), length);
         } catch (OutOfMemoryError noDirectMemory) {
             freeBytes.release(length);
+            onFailure(noDirectMemory);
             return null;
+        }
+    }
+
+    boolean isMemoryShort() {
+        return isMemoryShort.get();
+    }
+
+    /** Ends the lending if the transport has failed for lack of memory. Its sockets need that memory more. */
+    void onFailure(Throwable failure) {
+        if (failure instanceof OutOfMemoryError && !isMemoryShort.getAndSet(true)) {
+            LOG.warn("{}. Snapshot transfers now use the heap; raise -XX:MaxDirectMemorySize", failure.toString());
         }
     }
 

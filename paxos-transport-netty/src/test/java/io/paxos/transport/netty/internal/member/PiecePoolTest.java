@@ -14,10 +14,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledDirectByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -28,13 +32,16 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.PieceMemory;
 import io.paxos.model.SnapshotId;
 import io.paxos.model.Value;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Follows borrowed pieces through both ends of a connection. Each test ends with all memory back in the pool. */
 class PiecePoolTest {
@@ -100,7 +107,7 @@ class PiecePoolTest {
     }
 
     @Test
-    void piecesUseTheHeapIfDirectMemoryIsExhausted() {
+    void allPiecesUseTheHeapAfterTheFirstShortageOfDirectMemory() {
         List<Integer> requests = new ArrayList<>();
         var exhausted = new PiecePool(new AbstractByteBufAllocator() {
             @Override
@@ -120,8 +127,54 @@ class PiecePoolTest {
             }
         });
         assertNull(exhausted.lendPieces().apply(PiecePool.BYTES_MAX));
-        assertNull(exhausted.allocate(1));
-        assertEquals(List.of(PiecePool.BYTES_MAX, 1), requests);
+        assertNull(exhausted.lendPieces().apply(1));
+        assertEquals(List.of(PiecePool.BYTES_MAX), requests);
+    }
+
+    @Test
+    void aConnectionThatLacksMemoryEndsTheLendingWithOneWarning() {
+        var other = new Wire(received::add);
+        var lender = other.local.pieces().lendPieces();
+        Logger logger = (Logger) LoggerFactory.getLogger(PiecePool.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            other.local.pieces().onFailure(new IOException("a reset"));
+            lender.apply(1).release();
+            other.channel.pipeline().fireExceptionCaught(new OutOfMemoryError("in a read"));
+            assertNull(lender.apply(1));
+            other.local.pieces().onFailure(new OutOfMemoryError("again"));
+        } finally {
+            logger.detachAppender(log);
+            other.finish();
+        }
+        assertEquals(
+                List.of("java.lang.OutOfMemoryError: in a read. Snapshot transfers now use the heap;"
+                        + " raise -XX:MaxDirectMemorySize"),
+                log.list.stream()
+                        .map(ILoggingEvent::getFormattedMessage)
+                        .filter(line -> !line.contains("planted"))
+                        .toList());
+    }
+
+    @Test
+    void aFrameIsCollectedOnTheHeapAfterAShortage() {
+        var other = new Wire(received::add);
+        other.feed(hello(greeting(2, 3)));
+        other.local.pieces().onFailure(new OutOfMemoryError("planted"));
+        byte[] frame = encoded(frameOf(Value.of(BYTES)));
+        ByteBuf firstRead = new UnpooledDirectByteBuf(other.allocator, 100, Integer.MAX_VALUE) {
+            @Override
+            public ByteBuf capacity(int newCapacity) {
+                throw new OutOfMemoryError("planted");
+            }
+        };
+        other.channel.writeInbound(firstRead.writeBytes(frame, 0, 100));
+        other.feed(Arrays.copyOfRange(frame, 100, frame.length));
+        assertEquals(List.of(frameOf(Value.of(BYTES))), received);
+        assertEquals(0, firstRead.refCnt());
+        other.finish();
     }
 
     @Test
