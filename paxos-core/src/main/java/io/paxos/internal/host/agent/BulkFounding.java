@@ -70,15 +70,9 @@ record BulkFounding(
         List<NodeId> peers = groupOf(replica, placement).voters().stream()
                 .filter(voter -> !voter.equals(self))
                 .toList();
+        long nowMillis = dormant.clockMillis();
         dormant.addUnstarted(new DormantTable.Row(
-                replica.group,
-                reservation.assignment(),
-                reservation.hashSlotGroups(),
-                0,
-                0,
-                dormant.clockMillis(),
-                claim,
-                peers));
+                replica.group, reservation.assignment(), reservation.hashSlotGroups(), 0, 0, nowMillis, claim, peers));
         replica.staysReserved = true;
     }
 

@@ -89,6 +89,7 @@ public final class DormantReplicas {
     private volatile long clockOffsetMillis;
     private volatile long boot;
     private volatile boolean isClosed;
+    private volatile boolean hasStartedReplica;
 
     public DormantReplicas(DormancySettings settings, Storage root, HostBeats beats, Platform platform) {
         this.settings = settings;
@@ -157,9 +158,17 @@ public final class DormantReplicas {
 
     /** Reports a start. With another release, all replicas start, so that a failure shows during the upgrade. */
     public void onStarted(int group, int release) {
+        hasStartedReplica = true;
         Entry entry = entries.get(group);
         if (entry != null && entry.state == State.AWAITED && entry.row.release() != release) {
             awaitAll();
+        }
+    }
+
+    /** If a replica fails before any has started, the build may fail in all groups. The readiness must show that. */
+    void awaitAllIfNoneStarts(boolean hasFailedReplica) {
+        if (hasFailedReplica && !hasStartedReplica && settings.includesNewGroups()) {
+            groups().forEach(group -> advance(group, State.AWAITED));
         }
     }
 

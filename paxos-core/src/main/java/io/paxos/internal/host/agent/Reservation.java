@@ -60,9 +60,8 @@ public record Reservation(int group, long assignment, int hashSlotGroups, Incarn
      * @throws IOException also if a directory with files has that name
      */
     public void redeem(HostStorage storage, ClusterId cluster, NodeId self) throws IOException {
-        checkIo(
-                storage.directory(replicaName()).list().isEmpty(),
-                storage.directory(replicaName()) + " exists already");
+        Storage target = storage.directory(replicaName());
+        checkIo(target.list().isEmpty(), target + " exists already");
         Storage files = storage.directory(name());
         if (!SegmentedJournal.isFormatted(files)) {
             SegmentedJournal.format(files, nameIn(cluster), self, incarnation);
