@@ -20,6 +20,7 @@ import io.paxos.internal.host.backup.BackupManifest;
 import io.paxos.internal.host.backup.RestoreSource;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.internal.node.backup.BackupObserver;
 import io.paxos.internal.node.backup.RestoreWriter;
 import io.paxos.model.HashSlotRange;
@@ -280,7 +281,10 @@ public final class HostRestores {
             throws IOException {
         List<Integer> lacking = stoppedGroups();
         if (!lacking.isEmpty()) {
-            throw failure(reports, path + " lacks " + HostHealth.name(lacking), null);
+            HostFiles old = HostFiles.of(path).orElse(null);
+            boolean hasReserved = old != null && !old.reservations().isEmpty();
+            String advice = ". If no other source has them, run the old host once, alone and without dormantAtFounding";
+            throw failure(reports, path + " lacks " + HostHealth.name(lacking) + (hasReserved ? advice : ""), null);
         }
         ClusterLayout layout = layouts.get();
         List<Integer> unknown = source.groups().stream()

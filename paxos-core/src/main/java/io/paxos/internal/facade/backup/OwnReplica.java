@@ -90,12 +90,14 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
     void requireComplete(GroupRecord.Log log, Duration timeout) throws IOException, InterruptedException {
         host.wakeAndAwait(List.of(group));
         LocalNode node = host.group(group).map(NodeHandle::node).orElse(null);
-        if (node == null ? !log.settled().isVoter(member()) : !catchesUp(node, timeout)) {
+        // A group that has never had a leader offers nothing to catch up with.
+        boolean isNew = node != null && log.leader().isNone() && node.status().knownChosen() == 0;
+        if ((node == null || isNew) ? !log.settled().isVoter(member()) : !catchesUp(node, timeout)) {
             throw new IOException(path + " has not caught up with group " + group + "; use a voter or a backup");
         }
         boolean hasOtherVoter = log.settled().fullVoters().stream()
                 .anyMatch(voter -> !voter.node().equals(host.configuration.node()) && host.isReachable(voter.node()));
-        String damage = hasOtherVoter ? damage() : null;
+        String damage = hasOtherVoter && !isNew ? damage() : null;
         if (damage != null) {
             throw new IOException(path + " is damaged; restore on another voter. To use it anyway, copy it and name"
                     + " the copy. The damage: " + damage);

@@ -149,7 +149,7 @@ public final class RestoreWriter {
             return write(
                     oldFounding.membership(), OldState.ofStore(stores, oldFounding.id(), log.floor()), log, progress);
         }
-        requireStartOfLog(log, source);
+        requireStartOfLog(log, source, oldFounding.membership());
         return write(oldFounding.membership(), OldState.NONE, log, progress);
     }
 
@@ -171,11 +171,16 @@ public final class RestoreWriter {
                 }
             }
         }
-        requireStartOfLog(new SurvivingLog(source, bytes -> {}), source);
+        requireStartOfLog(new SurvivingLog(source, bytes -> {}), source, oldFounding.membership());
     }
 
-    private static void requireStartOfLog(SurvivingLog log, Storage source) throws IOException {
-        if (log.chosenFrom(1).isEmpty() && log.voteIn(1) == null) {
+    /** Accepts the empty log of a group's founder. A group that has never had a leader has no other source. */
+    private void requireStartOfLog(SurvivingLog log, Storage source, Membership founders) throws IOException {
+        boolean isEmpty = log.highestSlot() == 0 && log.damage().isEmpty();
+        MemberId owner = SurvivingLog.ownerOf(source).member();
+        if (isEmpty && log.floor() == 0 && groupCheck != null && founders.isVoter(owner)) {
+            observer.warning(source + " has never stored a command, so the restored group is empty");
+        } else if (log.chosenFrom(1).isEmpty() && log.voteIn(1) == null) {
             throw new IOException(source
                     + " holds neither an intact snapshot nor the start of the log; mount its store if it has"
                     + " one, or use another survivor or a backup");
