@@ -6,21 +6,26 @@ import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.ApiAccess;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.storage.FileTree;
 import io.paxos.testing.TestHostCluster;
+import io.paxos.transaction.TransactionOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,8 +47,12 @@ class DormantFoundingTest {
     }
 
     private HostBuilder<Accounts> oneHost() {
+        return oneHost(this::newMachine);
+    }
+
+    private HostBuilder<Accounts> oneHost(IntFunction<Accounts> machines) {
         created.clear();
-        return DormantRestartsTest.builder(home.resolve("n1"), this::newMachine)
+        return DormantRestartsTest.builder(home.resolve("n1"), machines)
                 .groups(GROUPS)
                 .dormantAtFounding(true);
     }
@@ -56,10 +65,14 @@ class DormantFoundingTest {
     }
 
     private static long add(PaxosHost<?> host, int group, long amount) {
+        return Accounts.balanceIn(host.log(group)
+                .submit(Accounts.add(accountIn(group), amount), TIMEOUT)
+                .join());
+    }
+
+    private static String accountIn(int group) {
         int hashSlots = 16_384 / GROUPS;
-        String account = Accounts.nameIn("a", new HashSlotRange((group - 1) * hashSlots, hashSlots));
-        return Accounts.balanceIn(
-                host.log(group).submit(Accounts.add(account, amount), TIMEOUT).join());
+        return Accounts.nameIn("a", new HashSlotRange((group - 1) * hashSlots, hashSlots));
     }
 
     private static List<Path> reservationsIn(Path host) throws IOException {
@@ -185,6 +198,206 @@ class DormantFoundingTest {
             hosts.drain(hosts.host(1));
 
             assertEquals(1, add(added, 4, 1));
+        }
+    }
+
+    @Test
+    void aBuildThatStartsNoReplicaIsNotReady() {
+        start(oneHost()).close();
+
+        try (PaxosHost<?> host = oneHost(group -> {
+                    throw new IllegalStateException("the build is broken");
+                })
+                .start()) {
+            eventually("all replicas have failed", () -> host.failedGroups().size() == GROUPS);
+
+            assertFalse(host.health().isReady());
+        }
+    }
+
+    @Test
+    void aFailureAfterASuccessfulStartLeavesTheOtherGroupsDormant() {
+        try (PaxosHost<?> host = start(oneHost(group -> {
+            if (group == 2) {
+                throw new IllegalStateException("this group is broken");
+            }
+            return newMachine(group);
+        }))) {
+            assertEquals(Optional.empty(), host.group(2));
+            eventually("it has failed", () -> host.failedGroups().containsKey(2));
+
+            assertEquals(1, add(host, 4, 1));
+            assertEquals(Set.of(1, 4), created);
+            assertTrue(host.health().isReady());
+        }
+    }
+
+    @Test
+    void aRestoreFromTheDirectoryExplainsTheGroupsThatHaveNeverStarted() throws Exception {
+        try (TestHostCluster<Accounts> lost = threeHosts();
+                PaxosHost<?> host = oneHost().restoring(true).start()) {
+            assertEquals(5, add(lost.host(1), 2, 5));
+            lost.hosts().forEach(lost::kill);
+            Path old = lost.directory(1);
+            eventually("the groups are planned", () -> host.layout().groups().size() == GROUPS);
+
+            String message = assertThrows(
+                            IOException.class, () -> host.restoreStoppedGroups(old, new BackupListener() {}, TIMEOUT))
+                    .getMessage();
+            assertTrue(message.contains("lacks groups 3, 4"), message);
+            assertTrue(message.contains("alone and without dormantAtFounding"), message);
+
+            PaxosHost<Accounts> survivor = lost.start(1, builder -> builder.dormantAtFounding(false));
+            eventually("all replicas run", () -> survivor.runningGroups().size() == GROUPS);
+            lost.stop(survivor);
+
+            assertEquals(
+                    Set.of(3, 4),
+                    host.restoreStoppedGroups(old, new BackupListener() {}, TIMEOUT)
+                            .keySet());
+            assertEquals(6, add(host, 2, 1));
+            assertEquals(1, add(host, 3, 1));
+        }
+    }
+
+    @Test
+    void theLastVoterRestoresAGroupThatHasNeverStarted() throws Exception {
+        try (TestHostCluster<Accounts> hosts = threeHosts()) {
+            for (int number : List.of(2, 3)) {
+                hosts.stop(hosts.host(number));
+                Files.delete(reservationsIn(hosts.directory(number)).get(0));
+            }
+            hosts.start(2);
+            hosts.start(3);
+            PaxosHost<Accounts> survivor = hosts.host(1);
+            eventually(
+                    "two votes are lost",
+                    () -> survivor.layout().group(2).orElseThrow().lostVotes().size() == 2);
+            assertTrue(survivor.group(2).isPresent());
+            List<String> warnings = new ArrayList<>();
+            BackupListener listener = new BackupListener() {
+                @Override
+                public void warning(String text) {
+                    warnings.add(text);
+                }
+            };
+
+            Path joiner = hosts.directory(2);
+            eventually("the new replica runs", () -> hosts.host(2).group(2).isPresent());
+            assertThrows(IOException.class, () -> hosts.host(2).restoreGroup(2, joiner, listener, TIMEOUT));
+            survivor.restoreGroup(2, hosts.directory(1), listener, TIMEOUT);
+
+            assertTrue(warnings.stream().anyMatch(text -> text.endsWith("the restored group is empty")), "" + warnings);
+            assertEquals(1, add(survivor, 2, 1));
+        }
+    }
+
+    @Test
+    void aRestoreReplacesAGroupThatHasNeverStarted() throws Exception {
+        try (PaxosHost<?> host = start(oneHost().directory(home.resolve("old")))) {
+            assertEquals(5, add(host, 2, 5));
+        }
+        try (PaxosHost<?> host = start(oneHost())) {
+            host.restoreGroup(2, home.resolve("old"), new BackupListener() {}, TIMEOUT);
+
+            assertEquals(6, add(host, 2, 1));
+            assertEquals(2, reservationsIn(home.resolve("n1")).size());
+        }
+    }
+
+    @Test
+    void transactionsMessagesAndAConsistentBackupStartTheirGroups() throws Exception {
+        try (PaxosHost<?> host = start(oneHost().commitTime(true))) {
+            TransactionOutcome outcome = host.transaction()
+                    .add(Accounts.add(accountIn(1), 7))
+                    .add(Accounts.add(accountIn(2), 1))
+                    .commit(TIMEOUT)
+                    .join();
+            assertInstanceOf(TransactionOutcome.Committed.class, outcome);
+
+            host.log(1)
+                    .submit(Accounts.send(accountIn(1), 3, accountIn(3)), TIMEOUT)
+                    .join();
+            eventually("the message starts its group", () -> created.contains(3));
+            eventually("the message arrives", () -> add(host, 3, 0) == 3);
+
+            BackupReport report = host.backupConsistently(home.resolve("backup"), new BackupListener() {});
+            assertEquals(GROUPS, report.coveredGroups().size());
+        }
+    }
+
+    @Test
+    void aWitnessStartsForTheOnlyFullReplicaThatRuns() {
+        try (TestHostCluster<Accounts> hosts = TestHostCluster.builder(this::newMachine)
+                .groups(GROUPS)
+                .witness(3)
+                .configure(host -> host.dormantAtFounding(true))
+                .start()) {
+            hosts.restart(hosts.host(3)).awaitReady(TIMEOUT);
+            hosts.kill(hosts.host(1));
+
+            assertEquals(1, add(hosts.host(2), 2, 1));
+            assertEquals(1, add(hosts.host(2), 3, 1));
+        }
+    }
+
+    @Test
+    void aWipedHostGetsItsVotesInGroupsThatHaveNeverStarted() {
+        try (TestHostCluster<Accounts> hosts = threeHosts()) {
+            PaxosHost<Accounts> replacement = hosts.wipe(hosts.host(2));
+            hosts.kill(hosts.host(1));
+
+            assertEquals(1, add(replacement, 4, 1));
+        }
+    }
+
+    @Test
+    void oneHostWithoutTheSettingStartsAllItsGroups() {
+        try (TestHostCluster<Accounts> hosts = threeHosts()) {
+            hosts.stop(hosts.host(2));
+            hosts.start(2, host -> host.dormantAtFounding(false));
+
+            eventually("all replicas run", () -> hosts.hosts().stream()
+                    .allMatch(host -> host.runningGroups().size() == GROUPS));
+        }
+    }
+
+    @Test
+    void aHostReportsAndStartsTheDormantGroupsOfOtherHosts() {
+        try (TestHostCluster<Accounts> hosts = TestHostCluster.builder(this::newMachine)
+                .hosts(2) // Each group then has one replica.
+                .groups(GROUPS)
+                .configure(host -> host.dormantAtFounding(true))
+                .start()) {
+            PaxosHost<Accounts> host = hosts.host(1);
+            eventually(
+                    "two groups are dormant",
+                    () -> ApiAccess.api().dormantGroupsOf(host).equals(Set.of(3, 4)));
+
+            assertEquals(1, add(host, 3, 1));
+            assertEquals(1, add(host, 4, 1));
+
+            eventually(
+                    "none is dormant",
+                    () -> ApiAccess.api().dormantGroupsOf(host).isEmpty());
+        }
+    }
+
+    @Test
+    void anotherReleaseStartsTheGroupsOnlyWhenItIsAwaited() throws InterruptedException {
+        start(oneHost()).close();
+        HostBuilder<Accounts> upgraded = oneHost(group -> new Accounts() {
+                    @Override
+                    public int release() {
+                        return 2;
+                    }
+                })
+                .eachReplica(replica -> replica.automaticReleaseMax(2));
+
+        try (PaxosHost<?> host = start(upgraded)) {
+            assertEquals(1, host.runningGroups().size());
+            assertTrue(host.awaitRelease(2, TIMEOUT));
+            assertEquals(GROUPS, host.runningGroups().size());
         }
     }
 

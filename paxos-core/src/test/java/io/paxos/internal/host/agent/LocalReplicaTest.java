@@ -14,6 +14,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.hostlog.HostLog;
 import io.paxos.internal.host.HostParts;
@@ -42,6 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Drives the replica of group 1 on n1 by hand, with real files. */
 class LocalReplicaTest {
+    private static final Reservation RESERVATION = new Reservation(1, 1, 1, new Incarnation(7));
+
     private final Queue<Runnable> background = new ArrayDeque<>();
     private final List<String> problems = new ArrayList<>();
     private final SplittableRandom random = new SplittableRandom(1);
@@ -49,6 +53,7 @@ class LocalReplicaTest {
     private Placement placement = planned(2, 0, 1, 1);
     private Supplier<HostedNode> start;
     private boolean forceFails;
+    private boolean renameFails;
     private boolean areHostsReachable = true;
     private long nowMillis;
     private FileHostStorage files;
@@ -99,6 +104,69 @@ class LocalReplicaTest {
         forceFails = false;
         runSteps(3);
         assertEquals(List.of("1-3"), files.list());
+    }
+
+    @Test
+    void reservationWhoseForceFailedIsReportedOnlyWithItsDirectory() throws IOException {
+        forceFails = true;
+        ReplicaWork work = new ReplicaWork(directories, new Ports());
+        replica.await(CompletableFuture.completedFuture(
+                work.reserve(List.of(RESERVATION)).get(1)));
+        replica.collect(nowMillis);
+        assertFalse(isReported());
+        runSteps(1);
+        assertFalse(isReported());
+
+        forceFails = false;
+        runSteps(1);
+        assertTrue(isReported());
+        assertEquals(
+                RESERVATION.incarnation(), replica.directory().owner().member().incarnation());
+        assertEquals(List.of("1-1"), files.list());
+    }
+
+    private boolean isReported() {
+        HostReports reports = new HostReports(placement, n(1), random);
+        reports.addReplica(replica);
+        return reports.toCommand() != null;
+    }
+
+    @Test
+    void reservationKeepsItsIncarnationAfterAFailedRename() throws IOException {
+        ReplicaWork work = new ReplicaWork(directories, new Ports());
+        ReplicaDirectory reserved = work.reserve(List.of(RESERVATION)).get(1).directory();
+        renameFails = true;
+        ReplicaWork.Result failed = work.redeem(reserved, RESERVATION);
+        assertEquals("planted", failed.problem());
+        assertEquals(RESERVATION, failed.directory().reservation());
+
+        renameFails = false;
+        ReplicaDirectory redeemed = work.redeem(failed.directory(), RESERVATION).directory();
+        assertNull(redeemed.reservation());
+        assertEquals(RESERVATION.incarnation(), redeemed.owner().member().incarnation());
+        assertEquals(List.of("1-1"), files.list());
+    }
+
+    @Test
+    void reservationNeverReplacesADirectoryWithFiles() throws IOException {
+        directories.reserve(List.of(RESERVATION));
+        Path copied =
+                Files.createFile(Files.createDirectory(files.pathOf("1-1")).resolve("identity"));
+
+        assertThrows(IOException.class, () -> RESERVATION.redeem(files, directories.cluster(), n(1)));
+
+        assertTrue(Files.exists(copied));
+    }
+
+    @Test
+    void newReplicaNeverGetsTheIncarnationOfAReservation() throws IOException {
+        Incarnation first = directories.drawIncarnation(1, 2, new SplittableRandom(1), false);
+        directories.reserve(List.of(new Reservation(1, 1, 2, first)));
+        var restarted = new ReplicaDirectories(files, HostParts.newJournals(files), new ClusterId("c"), n(1));
+
+        restarted.open(directory -> false);
+
+        assertNotEquals(first, restarted.drawIncarnation(2, 2, new SplittableRandom(1), false));
     }
 
     @Test
@@ -233,6 +301,9 @@ class LocalReplicaTest {
 
         @Override
         public void rename(String from, String to) throws IOException {
+            if (renameFails) {
+                throw new IOException("planted");
+            }
             files.rename(from, to);
         }
 
