@@ -144,10 +144,11 @@ final class AcceptorMutants {
                                 "out.write(new DurableRecord.KnownChosen(knownChosen));",
                                 "out.write(new DurableRecord.KnownChosen(knownChosen + 1));"),
                 Mutant.of("prefix-jumps-a-gap", "P3", "the known-chosen prefix skips a slot whose value is missing")
-                        .in(LEARNER, "out.chosen(next); next = chosenAbovePrefix.remove(knownChosen + 1);", """
+                        .in(LEARNER, "out.chosen(next);", """
                                 out.chosen(next);
-                                next = chosenAbovePrefix.isEmpty() ? null : \
-                                chosenAbovePrefix.pollFirstEntry().getValue();
+                                if (!chosenAbovePrefix.isEmpty()) {
+                                    extendPrefix(chosenAbovePrefix.pollFirstEntry().getValue(), out);
+                                }
                                 """),
                 Mutant.of("catch-up-serves-votes", "P5", "catch-up is answered with votes that are not known chosen")
                         .in(

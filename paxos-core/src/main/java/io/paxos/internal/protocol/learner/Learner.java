@@ -12,6 +12,7 @@ import io.paxos.model.DurableRecord;
 import io.paxos.model.DurableState;
 import io.paxos.model.Proposal;
 import io.paxos.model.SlotRange;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -96,8 +97,9 @@ public final class Learner {
     public long onChosenNotice(ChosenNotice notice, EffectsBuilder out) {
         SlotRange slots = notice.slots();
         long highestToFetch = 0;
-        long last = Math.min(slots.last(), knownChosen + openSlotsMax);
-        for (long slot = Math.max(slots.first(), knownChosen + 1); slot <= last; slot++) {
+        // The end is exclusive, because HotSpot compiles a loop with an inclusive end twice, together with its callers.
+        long end = Math.min(slots.last(), knownChosen + openSlotsMax) + 1;
+        for (long slot = Math.max(slots.first(), knownChosen + 1); slot < end; slot++) {
             if (knows(slot)) {
                 continue;
             }
@@ -108,7 +110,7 @@ public final class Learner {
                 highestToFetch = slot;
             }
         }
-        return Math.max(highestToFetch, slots.last() > last ? slots.last() : 0);
+        return Math.max(highestToFetch, slots.last() >= end ? slots.last() : 0);
     }
 
     /**
@@ -146,21 +148,30 @@ public final class Learner {
             InvariantViolation.requireNoConflict(
                     vote.value().equals(proposal.value()), "two values at one ballot", vote, proposal);
         }
-        chosenAbovePrefix.put(slot, proposal);
+        if (slot == knownChosen + 1) {
+            extendPrefix(proposal, out);
+        } else {
+            chosenAbovePrefix.put(slot, proposal);
+        }
         advance(out);
     }
 
-    /** Extends the prefix over consecutive chosen values and emits them. */
+    /**
+     * Extends the prefix over consecutive buffered values and emits them. Values that arrive in order bypass the
+     * buffer, so the JIT usually omits this loop from each step.
+     */
     public void advance(EffectsBuilder out) {
-        Proposal next = chosenAbovePrefix.remove(knownChosen + 1);
-        while (next != null) {
-            knownChosen = next.slot();
-            agreedTimeMillis = Math.max(agreedTimeMillis, Batch.agreedTimeMillisOf(next.value()));
-            votes.forget(knownChosen);
-            memberships.onChosen(next, out);
-            out.chosen(next);
-            next = chosenAbovePrefix.remove(knownChosen + 1);
+        while (!chosenAbovePrefix.isEmpty() && chosenAbovePrefix.containsKey(knownChosen + 1)) {
+            extendPrefix(Objects.requireNonNull(chosenAbovePrefix.remove(knownChosen + 1)), out);
         }
+    }
+
+    private void extendPrefix(Proposal next, EffectsBuilder out) {
+        knownChosen = next.slot();
+        agreedTimeMillis = Math.max(agreedTimeMillis, Batch.agreedTimeMillisOf(next.value()));
+        votes.forget(knownChosen);
+        memberships.onChosen(next, out);
+        out.chosen(next);
     }
 
     /** Raises the {@link #floor()} to a slot that local snapshots cover, so the journal may delete the values. */
