@@ -4,6 +4,7 @@ package io.paxos.sqlite;
 import static io.paxos.sqlite.SqlText.quote;
 import static java.util.stream.Collectors.joining;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.model.HashSlotRange;
 import io.paxos.sqlite.StoredTable.IdentityColumn;
 import io.paxos.sqlite.VirtualTable.Content;
@@ -39,10 +40,6 @@ final class RowDivision {
     private static final String REFERRING_TABLES = """
             SELECT child.name AS name FROM main.sqlite_schema AS child, pragma_foreign_key_list(child.name) AS link
             WHERE child.type = 'table' AND link."table" = ? COLLATE NOCASE ORDER BY 1""";
-
-    private interface Step {
-        void run() throws SQLException;
-    }
 
     private final SqlConnection connection;
     private final KeyColumns keys;
@@ -128,7 +125,7 @@ final class RowDivision {
         return isComplete;
     }
 
-    private boolean attempt(String table, Step step) throws SQLException {
+    private boolean attempt(String table, ThrowingRunnable<SQLException> step) throws SQLException {
         try {
             step.run();
         } catch (SQLException failed) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
+import io.paxos.internal.base.ThrowingSupplier;
 import io.paxos.internal.store.UnusableMark;
 import io.paxos.model.HashSlotRange;
 import java.io.IOException;
@@ -37,10 +38,6 @@ final class SqliteDatabase {
     private static final int SPLIT_SPACE_FACTOR = 4;
 
     private static final int SQLITE_BUSY = 5;
-
-    private interface SqlAction<T> {
-        T run() throws SQLException;
-    }
 
     private final Path directory;
     private final SqlConnection writer;
@@ -185,10 +182,10 @@ final class SqliteDatabase {
         return forLibrary(state::digest);
     }
 
-    private <T> T forApplication(SqlAction<T> action) {
+    private <T> T forApplication(ThrowingSupplier<T, SQLException> action) {
         requireUsable();
         try {
-            return action.run();
+            return action.get();
         } catch (SQLException failed) {
             if (SqlErrors.isOfData(failed, writer)) {
                 throw new SqliteDataException(failed);
@@ -203,10 +200,10 @@ final class SqliteDatabase {
         }
     }
 
-    private <T> T forLibrary(SqlAction<T> action) {
+    private <T> T forLibrary(ThrowingSupplier<T, SQLException> action) {
         requireUsable();
         try {
-            return action.run();
+            return action.get();
         } catch (SQLException | RuntimeException | Error failed) {
             fail(failed);
             throw new IllegalStateException(failed);

@@ -6,6 +6,7 @@ import io.paxos.examples.admin.CommandPorts;
 import io.paxos.examples.admin.ServerAddress;
 import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.login.ServerLogin;
+import io.paxos.internal.base.ThrowingSupplier;
 import io.paxos.transport.netty.internal.operator.MemberListing;
 import io.paxos.transport.netty.internal.report.InfoParser;
 import java.io.IOException;
@@ -23,10 +24,6 @@ record SnapshotServerPort(ServerAddress server, String secret, ServerLogin login
     @Override
     public String toString() {
         return server.toString();
-    }
-
-    private interface Exchange<T> {
-        T run() throws IOException;
     }
 
     Map<String, String> info() throws IOException {
@@ -80,9 +77,9 @@ record SnapshotServerPort(ServerAddress server, String secret, ServerLogin login
         return answerOf(() -> login.exchange(server.resolve(), command, replyMillis()));
     }
 
-    private <T> T answerOf(Exchange<T> exchange) throws IOException {
+    private <T> T answerOf(ThrowingSupplier<T, IOException> exchange) throws IOException {
         try {
-            return exchange.run();
+            return exchange.get();
         } catch (ServerLogin.NotAdmittedException refused) {
             throw new IOException(server + ": " + refused.getMessage(), refused);
         } catch (IOException failed) {

@@ -8,6 +8,7 @@ import io.paxos.LogReader;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.kv.LogFamily;
 import io.paxos.examples.kv.ParallelTasks;
+import io.paxos.internal.base.ThrowingSupplier;
 import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import java.io.IOException;
@@ -67,9 +68,9 @@ final class LogCopyCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private void copyInto(CopyFile file, LogReader reader, LogRange.Request<Position> start)
+    private void copyInto(CopyFile file, LogReader reader, ThrowingSupplier<Position, InterruptedException> start)
             throws IOException, InterruptedException {
-        Position from = file.next().isPresent() ? file.next().get() : start.call();
+        Position from = file.next().isPresent() ? file.next().get() : start.get();
         new LogCopier(reader, hold, file, range.follows()).copy(from, range.end(reader));
     }
 

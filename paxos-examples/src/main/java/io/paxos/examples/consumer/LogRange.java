@@ -3,6 +3,7 @@ package io.paxos.examples.consumer;
 
 import io.paxos.LogReader;
 import io.paxos.PaxosException;
+import io.paxos.internal.base.ThrowingSupplier;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.model.Position;
 import io.paxos.model.Slots;
@@ -19,11 +20,6 @@ final class LogRange {
 
     private static final Position NEVER = new Position(Slots.MAX, 0);
     private static final long RETRY_MILLIS = 1_000;
-
-    /** One call of a reader. */
-    interface Request<T> {
-        T call() throws InterruptedException;
-    }
 
     @Option(names = "--from", paramLabel = "POSITION", descriptionKey = "log-range.from")
     private LogStart from = reader -> reader.first().join();
@@ -48,10 +44,10 @@ final class LogRange {
     }
 
     /** Returns the result of the request. With {@code --follow}, repeats it after each transient failure. */
-    <T> T call(Request<T> request) throws InterruptedException {
+    <T> T call(ThrowingSupplier<T, InterruptedException> request) throws InterruptedException {
         while (true) {
             try {
-                return request.call();
+                return request.get();
             } catch (PaxosException | CompletionException failure) {
                 if (!follows || !LogReader.canRetry(failure)) {
                     throw failure;

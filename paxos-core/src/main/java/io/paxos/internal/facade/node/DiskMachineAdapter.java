@@ -3,6 +3,7 @@ package io.paxos.internal.facade.node;
 
 import io.paxos.DiskStateMachine;
 import io.paxos.KeyedDiskStateMachine;
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.node.apply.store.DiskApplication;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.FileTree;
@@ -12,10 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Adapts the application's {@link DiskStateMachine} to the driver. Every failure becomes an {@link IOException}. */
 final class DiskMachineAdapter extends StateMachineAdapter implements DiskApplication {
-    @FunctionalInterface
-    private interface Call {
-        void run() throws Exception;
-    }
 
     private final DiskStateMachine machine;
     private final FileTree tree;
@@ -74,7 +71,7 @@ final class DiskMachineAdapter extends StateMachineAdapter implements DiskApplic
         run(machine::close);
     }
 
-    private static void run(Call call) throws IOException {
+    private static void run(ThrowingRunnable<Exception> call) throws IOException {
         try {
             call.run();
         } catch (Exception | AssertionError | LinkageError | StackOverflowError thrown) {

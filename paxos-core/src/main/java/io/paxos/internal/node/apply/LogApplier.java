@@ -2,6 +2,7 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoreBase;
@@ -322,20 +323,19 @@ public final class LogApplier {
         return restore(id, slotTimeMillis, snapshotChain, table, () -> application.restore(state));
     }
 
-    /** Replaces the application's state. */
-    @FunctionalInterface
-    interface StateReplacement {
-        void run() throws IOException;
-    }
-
-    InstallResult restore(SnapshotId id, long slotTimeMillis, long snapshotChain, byte[] table, StateReplacement state)
+    InstallResult restore(
+            SnapshotId id,
+            long slotTimeMillis,
+            long snapshotChain,
+            byte[] table,
+            ThrowingRunnable<IOException> replaceState)
             throws IOException {
         requireIntact();
         boolean older = id.slot() <= applied;
         if (!older) {
             broken = true;
             tables = decodeTables(table, true);
-            state.run();
+            replaceState.run();
             agreedTimeMillis = slotTimeMillis;
             continueAfter(id.slot(), snapshotChain);
             reportSessions();

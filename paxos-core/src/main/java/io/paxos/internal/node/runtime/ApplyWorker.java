@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.ApplyTask;
@@ -11,7 +12,6 @@ import io.paxos.internal.node.runtime.report.NodeClock;
 import io.paxos.internal.node.runtime.report.NodeInstruments;
 import io.paxos.internal.node.runtime.report.StallDetector;
 import io.paxos.internal.node.runtime.report.Watchers;
-import io.paxos.internal.node.work.FileTask;
 import io.paxos.internal.node.work.TaskApplier;
 import io.paxos.model.Batch;
 import io.paxos.model.Proposal;
@@ -289,7 +289,7 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
     }
 
     @Override
-    public void readFiles(FileTask read) throws IOException {
+    public void readFiles(ThrowingRunnable<IOException> read) throws IOException {
         ShortageRetry.run(stop, read);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -31,19 +32,16 @@ final class CoreLock {
         void runOnce(boolean mayWait) throws Exception;
     }
 
-    /** Runs after each iteration, without the lock. It may add inputs to the inbox. */
-    @FunctionalInterface
-    interface AfterIteration {
-        void run() throws Exception;
-    }
-
     private final CoreInbox inbox;
     private final StopSignal stop;
     private final Iteration iteration;
-    private final AfterIteration afterIteration;
+
+    /** Runs after each iteration, without the lock. It may add inputs to the inbox. */
+    private final ThrowingRunnable<Exception> afterIteration;
+
     private final ReentrantLock lock = new ReentrantLock();
 
-    CoreLock(CoreInbox inbox, StopSignal stop, Iteration iteration, AfterIteration afterIteration) {
+    CoreLock(CoreInbox inbox, StopSignal stop, Iteration iteration, ThrowingRunnable<Exception> afterIteration) {
         this.inbox = inbox;
         this.stop = stop;
         this.iteration = iteration;

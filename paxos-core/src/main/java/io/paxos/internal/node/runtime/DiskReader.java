@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.health.CallTimer;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.node.driver.JournalRead;
 import io.paxos.internal.node.runtime.report.NodeInstruments;
-import io.paxos.internal.node.work.FileTask;
 import io.paxos.internal.node.work.JournalTasks;
 import io.paxos.internal.node.work.SnapshotTasks;
 import io.paxos.journal.UnknownSlotsException;
@@ -25,7 +25,7 @@ final class DiskReader implements SerialTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskReader.class);
 
-    private final BatchQueue<FileTask> reads = new BatchQueue<>();
+    private final BatchQueue<ThrowingRunnable<IOException>> reads = new BatchQueue<>();
     private final JournalTasks journal;
     private final SnapshotTasks snapshots;
     private final StopSignal stop;
@@ -70,7 +70,7 @@ final class DiskReader implements SerialTask {
 
     @Override
     public long runOnce() throws IOException {
-        for (FileTask read : reads.poll()) {
+        for (ThrowingRunnable<IOException> read : reads.poll()) {
             run(read);
         }
         if (!pieces.isEmpty() && System.nanoTime() - pauseEndNanos >= 0) {
@@ -81,7 +81,7 @@ final class DiskReader implements SerialTask {
         return pieces.isEmpty() ? UNTIL_WOKEN : Math.max(0, pauseEndNanos - System.nanoTime());
     }
 
-    private void run(FileTask read) throws IOException {
+    private void run(ThrowingRunnable<IOException> read) throws IOException {
         CallTimer.Calls calls = health.begin(MonitoredTask.FILE_READ);
         try {
             read.run();
@@ -98,7 +98,7 @@ final class DiskReader implements SerialTask {
     }
 
     /** Runs another short file operation on this thread. */
-    void enqueue(FileTask task) {
+    void enqueue(ThrowingRunnable<IOException> task) {
         reads.put(task);
     }
 }

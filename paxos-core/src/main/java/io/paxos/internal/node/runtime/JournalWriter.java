@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.base.ThrowingSupplier;
 import io.paxos.internal.node.runtime.report.FlightEvents;
 import io.paxos.internal.node.runtime.report.LatencyTracker;
 import io.paxos.internal.node.runtime.report.NodeInstruments;
@@ -244,14 +245,10 @@ public final class JournalWriter implements SerialTask, JournalTasks.Observer {
         }
     }
 
-    private interface Work<T> {
-        T run() throws IOException;
-    }
-
-    private <T> T withAppendLock(Work<T> work) throws IOException {
+    private <T> T withAppendLock(ThrowingSupplier<T, IOException> work) throws IOException {
         appendLock.lock();
         try {
-            return work.run();
+            return work.get();
         } catch (Throwable thrown) {
             fail(thrown);
             throw thrown;

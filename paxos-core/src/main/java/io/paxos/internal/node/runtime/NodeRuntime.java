@@ -4,6 +4,7 @@ package io.paxos.internal.node.runtime;
 import static io.paxos.internal.base.Checks.checkState;
 
 import io.paxos.internal.base.PieceLender;
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
@@ -195,7 +196,7 @@ public final class NodeRuntime {
     }
 
     private CoreWatchdog newWatchdog(CoreLoop loop, DiskReader reader, LeaderReporter leaderReporter) {
-        NodeThreads.Body checks = () -> {
+        ThrowingRunnable<Exception> checks = () -> {
             instruments.stalls().check();
             boolean isStalled = instruments.isCoreStalled();
             leaderReporter.setCoreStalled(isStalled);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.node.apply.store.DiskState;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
@@ -51,7 +52,7 @@ final class NodeShutdown {
     private final LeaderReporter leaderReporter;
     private final OpenRequests requests;
     private final NodeThreads threads;
-    private final List<NodeThreads.Body> queueClosers;
+    private final List<ThrowingRunnable<Exception>> queueClosers;
     private final @Nullable DiskState store;
     private final CompletableFuture<Boolean> shutdownFinished = new CompletableFuture<>();
     private volatile boolean coreEnded;
@@ -68,7 +69,7 @@ final class NodeShutdown {
             LeaderReporter leaderReporter,
             OpenRequests requests,
             NodeThreads threads,
-            List<NodeThreads.Body> queueClosers,
+            List<ThrowingRunnable<Exception>> queueClosers,
             @Nullable DiskState store) {
         this.node = node;
         this.components = components;
@@ -168,7 +169,7 @@ final class NodeShutdown {
     }
 
     /** Runs one step of the shutdown. If it fails, the following steps still run. */
-    void attempt(NodeThreads.Body step) {
+    void attempt(ThrowingRunnable<Exception> step) {
         try {
             NodeThreads.clearInterrupt();
             step.run();

@@ -9,10 +9,6 @@ import java.util.Objects;
 /** Runs the tasks of one node, each on its own thread or on the threads of a host. */
 public final class NodeThreads {
 
-    @FunctionalInterface
-    interface Body {
-        void run() throws Exception;
-    }
 
     /** The tasks of a node. The package documentation describes them. */
     public enum ThreadRole {

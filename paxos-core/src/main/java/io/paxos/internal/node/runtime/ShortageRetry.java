@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
-import io.paxos.internal.node.work.FileTask;
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.storage.ResourceShortageException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +21,7 @@ final class ShortageRetry {
      *
      * @param read must be safe to repeat, so it must change nothing until it has opened all its files
      */
-    static void run(StopSignal stop, FileTask read) throws IOException {
+    static void run(StopSignal stop, ThrowingRunnable<IOException> read) throws IOException {
         boolean warned = false;
         while (!stop.isRequested()) {
             try {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.apply.StateDigest;
@@ -89,7 +90,7 @@ record WorkerThreads(
     }
 
     /** Returns the actions that close the queues, so that the threads can end. */
-    List<NodeThreads.Body> queueClosers() {
+    List<ThrowingRunnable<Exception>> queueClosers() {
         return List.of(journal::close, apply::close, reader::close, snapshots::close);
     }
 }

@@ -3,6 +3,7 @@ package io.paxos.internal.node.work;
 
 import io.paxos.internal.base.HeldPieces;
 import io.paxos.internal.base.PieceLender;
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.PreparedRestore;
 import io.paxos.internal.node.apply.SnapshotFiles;
@@ -233,7 +234,7 @@ public final class SnapshotTasks {
 
     // ---- receiving ------------------------------------------------------------------------------------------
 
-    private void runReceiveStep(SnapshotId id, FileTask step) {
+    private void runReceiveStep(SnapshotId id, ThrowingRunnable<IOException> step) {
         try {
             step.run();
         } catch (IOException failure) {

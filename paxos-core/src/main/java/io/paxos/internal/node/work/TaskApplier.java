@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.ApplyTask;
@@ -78,7 +79,7 @@ public final class TaskApplier {
         }
 
         /** Runs a read that is safe to repeat, because it changes nothing until it has opened all its files. */
-        default void readFiles(FileTask read) throws IOException {
+        default void readFiles(ThrowingRunnable<IOException> read) throws IOException {
             read.run();
         }
 

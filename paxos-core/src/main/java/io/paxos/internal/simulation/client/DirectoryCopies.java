@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import io.paxos.internal.base.ThrowingSupplier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,11 +14,6 @@ import java.util.stream.Stream;
 
 /** Copies, compares and deletes the directories of stores. Failures are {@link UncheckedIOException}s. */
 public final class DirectoryCopies {
-
-    @FunctionalInterface
-    private interface FileOperation<T> {
-        T run() throws IOException;
-    }
 
     private DirectoryCopies() {}
 
@@ -97,9 +93,9 @@ public final class DirectoryCopies {
         });
     }
 
-    private static <T> T unchecked(FileOperation<T> operation) {
+    private static <T> T unchecked(ThrowingSupplier<T, IOException> operation) {
         try {
-            return operation.run();
+            return operation.get();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

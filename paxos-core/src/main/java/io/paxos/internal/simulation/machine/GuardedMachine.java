@@ -9,6 +9,7 @@ import io.paxos.TransactionalStateMachine;
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.simulation.client.AdaptedDiskMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.GroupMessage;
@@ -305,7 +306,7 @@ public final class GuardedMachine {
         return MachineCallException.guard(method, () -> "after " + lastCommandNumber + " commands", call);
     }
 
-    private void run(String method, MachineCallException.VoidCall call) {
+    private void run(String method, ThrowingRunnable<Exception> call) {
         MachineCallException.run(method, () -> "after " + lastCommandNumber + " commands", call);
     }
 }

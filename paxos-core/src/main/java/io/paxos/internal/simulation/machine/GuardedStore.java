@@ -3,6 +3,7 @@ package io.paxos.internal.simulation.machine;
 
 import io.paxos.DiskStateMachine;
 import io.paxos.KeyedDiskStateMachine;
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.simulation.client.TemporaryStores;
 import java.nio.file.Path;
 import java.util.Map;
@@ -82,7 +83,7 @@ public final class GuardedStore {
         }
     }
 
-    private void call(String method, MachineCallException.VoidCall call) {
+    private void call(String method, ThrowingRunnable<Exception> call) {
         MachineCallException.run(method, () -> "for " + origin, call);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.machine;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -9,10 +10,6 @@ import org.jspecify.annotations.Nullable;
 public final class MachineCallException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
-
-    interface VoidCall {
-        void run() throws Exception;
-    }
 
     public MachineCallException(String message, @Nullable Throwable cause) {
         super(message, cause);
@@ -39,7 +36,7 @@ public final class MachineCallException extends RuntimeException {
     }
 
     /** Like {@link #guard}, for a method without a result. */
-    static void run(String method, Supplier<String> circumstances, VoidCall call) {
+    static void run(String method, Supplier<String> circumstances, ThrowingRunnable<Exception> call) {
         guard(method, circumstances, () -> {
             call.run();
             return method;

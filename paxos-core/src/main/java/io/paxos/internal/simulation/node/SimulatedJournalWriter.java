@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.node.driver.JournalRead;
 import io.paxos.internal.node.work.DriverInput;
-import io.paxos.internal.node.work.FileTask;
 import io.paxos.internal.node.work.JournalTasks;
 import io.paxos.internal.node.work.JournalWrite;
 import io.paxos.internal.simulation.world.SimulatedCluster;
@@ -205,7 +205,7 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
         read(() -> tasks.read(read, lost -> {}));
     }
 
-    private void read(FileTask read) {
+    private void read(ThrowingRunnable<IOException> read) {
         try {
             read.run();
         } catch (IOException failed) {

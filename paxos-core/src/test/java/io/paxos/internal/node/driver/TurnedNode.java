@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.Appliers;
 import io.paxos.internal.node.apply.ApplyTask;
@@ -13,7 +14,6 @@ import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.internal.node.driver.read.LogRetention;
 import io.paxos.internal.node.driver.state.Divergence;
-import io.paxos.internal.node.work.FileTask;
 import io.paxos.internal.node.work.HeldWork;
 import io.paxos.internal.node.work.JournalTasks;
 import io.paxos.internal.node.work.JournalWrite;
@@ -220,7 +220,7 @@ public final class TurnedNode implements IdealLinkPorts {
         }
     }
 
-    private static void run(FileTask task) {
+    private static void run(ThrowingRunnable<IOException> task) {
         try {
             task.run();
         } catch (IOException impossible) {

@@ -9,13 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.event.EventLog;
 import io.paxos.internal.node.runtime.report.LatencyTracker;
 import io.paxos.internal.node.runtime.report.NodeClock;
 import io.paxos.internal.node.runtime.report.NodeInstruments;
 import io.paxos.internal.node.work.DriverInput;
-import io.paxos.internal.node.work.FileTask;
 import io.paxos.internal.node.work.JournalTasks;
 import io.paxos.internal.node.work.JournalWrite;
 import io.paxos.internal.node.work.NodeEnvironment;
@@ -60,7 +60,7 @@ class JournalWriterTest {
     /** One value of each size, because the journal keeps all records. */
     private static final Map<Integer, Value> VALUES = new ConcurrentHashMap<>();
 
-    private final Map<Thread, FileTask> nextAppends = new ConcurrentHashMap<>();
+    private final Map<Thread, ThrowingRunnable<IOException>> nextAppends = new ConcurrentHashMap<>();
     private final StopSignal stop = new StopSignal();
     private final CoreInbox inbox =
             new CoreInbox(NodeEnvironment.alone(new NodeId(1)), 1_000, true, stop, message -> {});

@@ -2,6 +2,7 @@
 package io.paxos.internal.node.work;
 
 import io.paxos.hostlog.HostLog;
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.node.driver.RecordLog;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalDamage;
@@ -31,10 +32,10 @@ public final class ScriptedJournal implements Journal {
      */
     public record Step(String what, long slot, long bytes, Thread by) {}
 
-    public volatile FileTask beforeAppend = () -> {};
-    public volatile FileTask beforeRead = () -> {};
+    public volatile ThrowingRunnable<IOException> beforeAppend = () -> {};
+    public volatile ThrowingRunnable<IOException> beforeRead = () -> {};
     public volatile CompletableFuture<Void> verification = CompletableFuture.completedFuture(null);
-    volatile FileTask onOwnershipCheck = () -> {};
+    volatile ThrowingRunnable<IOException> onOwnershipCheck = () -> {};
 
     /** The number of further records that fit on the disk. */
     int freeRecords = Integer.MAX_VALUE;

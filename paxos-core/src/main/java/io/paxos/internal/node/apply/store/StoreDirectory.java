@@ -3,6 +3,7 @@ package io.paxos.internal.node.apply.store;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.OfferedCheckpoints;
 import io.paxos.snapshot.ReceivedStores;
@@ -39,12 +40,6 @@ final class StoreDirectory {
     private static final String NEXT = StoreArchive.NEXT;
     private static final String OLD = "old";
     private static final String CHECKPOINT = "checkpoint";
-
-    /** Works on a store that is open. */
-    @FunctionalInterface
-    interface StoreTask {
-        void run() throws IOException;
-    }
 
     private final DiskApplication application;
     private final DirectoryTree tree;
@@ -142,7 +137,7 @@ final class StoreDirectory {
      *
      * @param check runs first, and throws if the copy must not begin
      */
-    synchronized Checkpoint checkpoint(StoreTask check) throws IOException {
+    synchronized Checkpoint checkpoint(ThrowingRunnable<IOException> check) throws IOException {
         requireOpen();
         check.run();
         tree.delete(CHECKPOINT); // an earlier copy may have failed to delete it
@@ -186,7 +181,8 @@ final class StoreDirectory {
      *     the archive is durable. Otherwise the old store stays until the new one has opened
      * @param fill completes the new store, and commits it
      */
-    synchronized void replace(@Nullable DataInputStream archive, long neededBytes, StoreTask fill) throws IOException {
+    synchronized void replace(@Nullable DataInputStream archive, long neededBytes, ThrowingRunnable<IOException> fill)
+            throws IOException {
         requireNoFailedFlush();
         close();
         tree.createDirectory(NEW);
@@ -205,7 +201,7 @@ final class StoreDirectory {
      *
      * @param check throws if the new store is unsuitable. The old one then stays
      */
-    synchronized void replaceWithReceived(StoreTask check) throws IOException {
+    synchronized void replaceWithReceived(ThrowingRunnable<IOException> check) throws IOException {
         requireNoFailedFlush();
         close();
         tree.rename(ReceivedStores.RECEIVED, NEW);
@@ -221,7 +217,7 @@ final class StoreDirectory {
      *
      * @param rebase gives the open fork the child's metadata. It may run again after a crash
      */
-    synchronized void beginWithFork(StoreTask rebase) throws IOException {
+    synchronized void beginWithFork(ThrowingRunnable<IOException> rebase) throws IOException {
         complete(StoreFork.FORKED, rebase);
         StoreFork.deleteLeftovers(tree);
     }
@@ -230,7 +226,7 @@ final class StoreDirectory {
         tree.delete(ReceivedStores.RECEIVED);
     }
 
-    private void complete(String directory, StoreTask fill) throws IOException {
+    private void complete(String directory, ThrowingRunnable<IOException> fill) throws IOException {
         open(directory);
         fill.run();
         application.flush();
