@@ -5,7 +5,6 @@ import io.paxos.internal.base.admission.CommandRules;
 import io.paxos.internal.base.admission.CommandRules.AtFullWitness;
 import io.paxos.internal.base.admission.WitnessGate;
 import io.paxos.internal.protocol.Notice.CommandsRefused;
-import io.paxos.internal.protocol.learner.Learner;
 import io.paxos.internal.protocol.proposer.PendingCommands;
 import io.paxos.internal.protocol.proposer.Proposer;
 import io.paxos.message.Message.ClientRefused;
@@ -29,32 +28,16 @@ import java.util.Map;
  *
  * <p>This class neither stores nor retries commands, because the submitting node or client resends lost ones.
  */
-final class CommandForwarder {
-
-    private final SharedState shared;
-    private final Memberships memberships;
-    private final Proposer proposer;
-    private final PendingCommands pending;
-    private final FollowedLeader followed;
-    private final Learner learner;
-
-    CommandForwarder(SharedState shared, Proposer proposer, PendingCommands pending) {
-        this.shared = shared;
-        this.memberships = shared.memberships;
-        this.proposer = proposer;
-        this.pending = pending;
-        this.followed = shared.followed;
-        this.learner = shared.learner;
-    }
+record CommandForwarder(SharedState shared, Proposer proposer, PendingCommands pending) {
 
     /** Handles commands submitted at this node, by the node itself or by its clients. */
     void onSubmitted(List<Command> commands, EffectsBuilder out) {
         if (proposer.takesCommands()) {
             refuseHere(offer(commands), RefusalReason.OVERLOADED, out);
-        } else if (!proposer.isIdle() || followed.ballot().isNone()) {
+        } else if (!proposer.isIdle() || shared.followed.ballot().isNone()) {
             refuseHere(commands, RefusalReason.NO_LEADER, out);
         } else {
-            out.sendNow(followed.nextHop(), new Forward(1, commands));
+            out.sendNow(shared.followed.nextHop(), new Forward(1, commands));
         }
     }
 
@@ -71,8 +54,8 @@ final class CommandForwarder {
             refuse(from.node(), RefusalReason.OVERLOADED, offer(forward.commands()), out);
             return;
         }
-        NodeId leader = followed.ballot().owner().node();
-        boolean mayRelay = forward.relays() > 0 && followed.hasDirectContact() && !leader.equals(from.node());
+        NodeId leader = shared.followed.ballot().owner().node();
+        boolean mayRelay = forward.relays() > 0 && shared.followed.hasDirectContact() && !leader.equals(from.node());
         if (proposer.isIdle() && mayRelay) {
             out.sendNow(leader, new Forward(0, forward.commands()));
         } else {
@@ -82,7 +65,7 @@ final class CommandForwarder {
 
     /** Returns the ballot of the current leader, or {@link Ballot#NONE} if no live leader is known. */
     Ballot leader(EffectsBuilder out) {
-        return proposer.isElected() ? proposer.ballot() : followed.liveBallot(out.nowMillis());
+        return proposer.isElected() ? proposer.ballot() : shared.followed.liveBallot(out.nowMillis());
     }
 
     private void refuse(NodeId to, RefusalReason reason, List<Command> commands, EffectsBuilder out) {
@@ -95,13 +78,17 @@ final class CommandForwarder {
                     to,
                     first.session().owner() == 0
                             ? new ClientRefused(
-                                    reason, first.session(), first.firstSequence(), leader, learner.knownChosen())
+                                    reason,
+                                    first.session(),
+                                    first.firstSequence(),
+                                    leader,
+                                    shared.learner.knownChosen())
                             : new ForwardRefused(
                                     reason,
                                     first.firstSequence(),
                                     originOf(first.session()),
                                     leader,
-                                    learner.knownChosen()));
+                                    shared.learner.knownChosen()));
         }
     }
 
@@ -109,7 +96,7 @@ final class CommandForwarder {
         boolean isNodeSession = session.owner() > 0 && session.owner() <= NodeId.NUMBER_MAX && session.tag() != 0;
         return isNodeSession
                 ? new MemberId(new NodeId((int) session.owner()), new Incarnation(session.tag()))
-                : memberships.self();
+                : shared.memberships.self();
     }
 
     /** Reports a refusal of a client's commands to the driver. A relay does not pass such a refusal on. */
@@ -119,10 +106,10 @@ final class CommandForwarder {
 
     /** Reports a refusal for this node's session, or relays it to the member that owns the session. */
     void onRefused(MemberId from, ForwardRefused refused, EffectsBuilder out) {
-        if (refused.origin().equals(memberships.self())) {
+        if (refused.origin().equals(shared.memberships.self())) {
             out.notice(new CommandsRefused(
-                    SessionId.ofNode(memberships.self()), refused.firstSequence(), refused.reason()));
-        } else if (memberships.isPeer(refused.origin().node())
+                    SessionId.ofNode(shared.memberships.self()), refused.firstSequence(), refused.reason()));
+        } else if (shared.memberships.isPeer(refused.origin().node())
                 && !refused.origin().node().equals(from.node())) {
             out.sendNow(refused.origin().node(), refused);
         }

@@ -2,11 +2,7 @@
 package io.paxos.internal.protocol;
 
 import io.paxos.internal.protocol.Notice.TransferFinished.Result;
-import io.paxos.internal.protocol.learner.CatchUp;
-import io.paxos.internal.protocol.learner.Learner;
-import io.paxos.internal.protocol.learner.LostValues;
 import io.paxos.internal.protocol.proposer.Proposer;
-import io.paxos.internal.protocol.read.LeaseGrants;
 import io.paxos.internal.protocol.read.ReadRounds;
 import io.paxos.internal.protocol.read.ReaderLeases;
 import io.paxos.message.Message.LeadershipOffer;
@@ -52,18 +48,12 @@ final class LeadershipTransfer {
         OFFERED
     }
 
+    private final SharedState shared;
     private final Timing timing;
-    private final Memberships memberships;
     private final MemberHealth health;
     private final PeerClaims peers;
-    private final LostValues lostValues;
-    private final Learner learner;
-    private final FollowedLeader followed;
-    private final CatchUp catchUp;
     private final Proposer proposer;
     private final ReadRounds readRounds;
-    private final LeaseGrants grants;
-    private final ReaderLeases readers;
     private final SplittableRandom random;
 
     private State state = State.NONE;
@@ -80,16 +70,10 @@ final class LeadershipTransfer {
     private long acceptedOfferNonce;
 
     LeadershipTransfer(SharedState shared, Proposer proposer, ReadRounds readRounds) {
+        this.shared = shared;
         this.timing = shared.timing;
-        this.memberships = shared.memberships;
         this.health = shared.health;
         this.peers = shared.peers;
-        this.lostValues = shared.lostValues;
-        this.learner = shared.learner;
-        this.followed = shared.followed;
-        this.catchUp = shared.catchUp;
-        this.grants = shared.grants;
-        this.readers = shared.readers;
         this.proposer = proposer;
         this.readRounds = readRounds;
         this.random = shared.random.split();
@@ -177,7 +161,7 @@ final class LeadershipTransfer {
             end(proposer.highestSeen().isAbove(ballot) ? Result.TAKEN : Result.NOT_TAKEN, out);
         } else if (state == State.DRAINING) {
             boolean drainTimedOut = 2 * (out.nowMillis() - beganMillis) >= timing.electionTimeoutMaxMillis();
-            if ((proposer.openSlots() == 0 || drainTimedOut) && !readers.hasHolders()) {
+            if ((proposer.openSlots() == 0 || drainTimedOut) && !shared.readers.hasHolders()) {
                 chooseTarget(drainTimedOut, out);
             }
         }
@@ -202,7 +186,8 @@ final class LeadershipTransfer {
     /** Surrenders the read lease before sending the offer, because the successor may then choose values at any time. */
     private void offer(EffectsBuilder out) {
         readRounds.surrender(out);
-        long requiredPrefix = lostValues.servablePrefix(1, learner.knownChosen()); // excludes damaged values
+        long requiredPrefix =
+                shared.lostValues.servablePrefix(1, shared.learner.knownChosen()); // excludes damaged values
         out.sendNow(target, new LeadershipOffer(ballot, nonce, requiredPrefix));
         nextOfferMillis = out.nowMillis() + timing.heartbeatMillis();
     }
@@ -239,21 +224,21 @@ final class LeadershipTransfer {
      * first fetches the missing values. If it were elected first, no command could be chosen until it had them.
      */
     void onOffer(MemberId from, LeadershipOffer offer, EffectsBuilder out) {
-        boolean ofOwnLeader = offer.ballot().equals(followed.ballot())
+        boolean ofOwnLeader = offer.ballot().equals(shared.followed.ballot())
                 && offer.ballot().owner().equals(from)
-                && followed.hasDirectContact();
+                && shared.followed.hasDirectContact();
         if (!ofOwnLeader || !proposer.isIdle() || !health.canLead() || offer.nonce() == acceptedOfferNonce) {
             return;
         }
-        if (learner.knownChosen() < offer.knownChosen()) {
-            catchUp.requestSoon(offer.knownChosen());
+        if (shared.learner.knownChosen() < offer.knownChosen()) {
+            shared.catchUp.requestSoon(offer.knownChosen());
             return; // the offer is repeated
         }
-        if (!memberships.votesIn(learner.knownChosen() + 1)) {
+        if (!shared.memberships.votesIn(shared.learner.knownChosen() + 1)) {
             return;
         }
         readRounds.relaySurrender(offer.ballot(), out);
-        if (grants.isBound(out.nowMillis())) {
+        if (shared.grants.isBound(out.nowMillis())) {
             return; // this member may have granted a lease before its restart, and must wait until that one ends
         }
         acceptedOfferNonce = offer.nonce();

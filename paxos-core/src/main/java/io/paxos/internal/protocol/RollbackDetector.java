@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
-import io.paxos.internal.protocol.acceptor.Acceptor;
-import io.paxos.internal.protocol.learner.Learner;
 import io.paxos.message.Message;
 import io.paxos.message.Message.Accepted;
 import io.paxos.message.Message.CanvassReply;
@@ -51,23 +49,15 @@ final class RollbackDetector {
         }
     }
 
-    private final Timing timing;
-    private final Acceptor acceptor;
-    private final Learner learner;
-    private final Memberships memberships;
-    private final boolean isNewDirectory;
+    private final SharedState shared;
     private final TreeMap<MemberId, Seen> peers = new TreeMap<>();
 
     RollbackDetector(SharedState shared) {
-        this.timing = shared.timing;
-        this.memberships = shared.memberships;
-        this.acceptor = shared.acceptor;
-        this.learner = shared.learner;
-        this.isNewDirectory = shared.isNewDirectory;
+        this.shared = shared;
     }
 
     void forgetFormerVoters() {
-        peers.keySet().removeIf(member -> !memberships.isVoter(member));
+        peers.keySet().removeIf(member -> !shared.memberships.isVoter(member));
     }
 
     /** Immediately sends a restarted member its last observed promise and vote. */
@@ -93,7 +83,7 @@ final class RollbackDetector {
         if (forgot || seen.promised.isAbove(promised)) {
             // The message shows less than the sender has promised or voted before. Either the message was delayed, or
             // the sender has lost state. Send it what was observed, so that it can check its current state.
-            if (seen.reportedMillis < 0 || out.nowMillis() - seen.reportedMillis >= timing.heartbeatMillis()) {
+            if (seen.reportedMillis < 0 || out.nowMillis() - seen.reportedMillis >= shared.timing.heartbeatMillis()) {
                 sendRemembered(from, seen, out);
             }
             return !forgot;
@@ -134,7 +124,7 @@ final class RollbackDetector {
     }
 
     private void sendRemembered(MemberId peer, Seen seen, EffectsBuilder out) {
-        if (memberships.isBeingReplaced(peer)) {
+        if (shared.memberships.isBeingReplaced(peer)) {
             return; // the message could reach the node's new directory, and stop it
         }
         seen.reportedMillis = out.nowMillis();
@@ -143,17 +133,17 @@ final class RollbackDetector {
 
     /** Stops this node if a peer has seen a promise or vote that this directory lacks. */
     void onRemembered(MemberId from, Remembered seen, EffectsBuilder out) {
-        if (isNewDirectory) {
+        if (shared.isNewDirectory) {
             return; // the message can only be about an earlier directory of this node
         }
-        boolean promiseLost = seen.promised().isAbove(acceptor.promised());
-        boolean voteLost = seen.slot() > learner.knownChosen()
-                && !learner.knows(seen.slot())
-                && !acceptor.accountsForVote(seen.slot(), seen.voted());
+        boolean promiseLost = seen.promised().isAbove(shared.acceptor.promised());
+        boolean voteLost = seen.slot() > shared.learner.knownChosen()
+                && !shared.learner.knows(seen.slot())
+                && !shared.acceptor.accountsForVote(seen.slot(), seen.voted());
         if (promiseLost || voteLost) {
             String reason = "this directory was restored from an older copy: " + from
                     + " saw it promise " + seen.promised() + " and vote in slot " + seen.slot() + " at "
-                    + seen.voted() + ", but here the promise is " + acceptor.promised()
+                    + seen.voted() + ", but here the promise is " + shared.acceptor.promised()
                     + (voteLost ? " and that vote is missing" : "")
                     + ". This node must not vote again. Move this directory away, and start with an empty one"
                     + " and rejoin(true)";

@@ -114,7 +114,7 @@ final class AcceptorMutants {
                                 "leads-without-what-others-need",
                                 "S10",
                                 "a leader keeps leading although it lost a value that others need")
-                        .in("LostValueRepair", "health.setBlocksOthers(true);", "")
+                        .in("LostValueRepair", "shared.health.setBlocksOthers(true);", "")
                         .caughtBy(
                                 "LostValueRepairTest#leaderTransfersLeadershipWhenALaggingMemberNeedsItsLostValue",
                                 ONLY_ONE_KNEW),

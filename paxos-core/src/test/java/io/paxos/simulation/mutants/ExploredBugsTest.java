@@ -30,10 +30,14 @@ class ExploredBugsTest {
 
     private static final Mutant OWN_VOTE = Mutant.of(
                     "own-vote-counted-at-once", "S6", "a leader counts its own vote when it casts it")
-            .in("internal/protocol/proposer/SlotWindow", "acceptor.onAccept(acceptor.self(), accept, out);", """
-                    acceptor.onAccept(acceptor.self(), accept, out);
+            .in(
+                    "internal/protocol/proposer/SlotWindow",
+                    "shared.acceptor.onAccept(shared.acceptor.self(), accept, out);",
+                    """
+                    shared.acceptor.onAccept(shared.acceptor.self(), accept, out);
                     SlotRange mine = new SlotRange(proposal.slot(), proposal.slot());
-                    onAccepted(acceptor.self(), new Accepted(proposal.ballot(), mine, proposal.ballot(), 0), out);
+                    Accepted own = new Accepted(proposal.ballot(), mine, proposal.ballot(), 0);
+                    onAccepted(shared.acceptor.self(), own, out);
                     """);
 
     private static final String SAME_EPOCH = "&& memberships.epochOf(slot) == epoch;";

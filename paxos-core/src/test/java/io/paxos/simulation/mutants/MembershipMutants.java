@@ -79,7 +79,7 @@ final class MembershipMutants {
                         .caughtBy(SCENARIOS + "aLeaderThatHasLostItsVoteAnswersNoRead", SCRIPTED),
                 Mutant.of("lease-of-old-voters", "M1", "a lease outlasts the slots of the voters that granted it")
                         .in("proposer/Proposer", "window.isRecovered() && !hasLeftScope();", "window.isRecovered();")
-                        .in("ReadRounds", "&& isQuorum(learner.knownChosen() + 1, round.granted);", ";")
+                        .in("ReadRounds", "&& isQuorum(shared.learner.knownChosen() + 1, round.granted);", ";")
                         .caughtBy(SCENARIOS + "aLeaseOfTheOldVotersEndsWithTheirLastSlot", SCRIPTED));
     }
 
@@ -218,7 +218,7 @@ final class MembershipMutants {
                         .in("VotingReplica", "return message instanceof CatchUpPage ||", "return")
                         .caughtBy(SCENARIOS + "aVoterThatWasDownLearnsTheChangeFromANodeThatItDoesNotKnow", SCRIPTED),
                 Mutant.of("no-fill", "M7", "an idle leader does not fill the slots of the old voters")
-                        .in("SlotWindow", "nextSlot < memberships.history().effectiveFrom()", "nextSlot < 0")
+                        .in("SlotWindow", "nextSlot < shared.memberships.history().effectiveFrom()", "nextSlot < 0")
                         .caughtBy(SCENARIOS + "aLeaderThatKeepsItsVoteKeepsLeading", SCRIPTED),
                 Mutant.of("quorum-of-next-proposal", "M7", "a leader checks its quorum with the new voters too early")
                         .in("BallotScope", "return firstSlot;", "return memberships.history().effectiveFrom();")

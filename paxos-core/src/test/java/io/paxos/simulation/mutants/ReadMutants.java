@@ -59,7 +59,7 @@ final class ReadMutants {
                         .in(
                                 ROUNDS,
                                 "if (!round.ballot().owner().equals(from) ||"
-                                        + " acceptor.promised().isAbove(round.ballot())) {",
+                                        + " shared.acceptor.promised().isAbove(round.ballot())) {",
                                 "if (!round.ballot().owner().equals(from)) {")
                         .caughtBy(
                                 READ_STEPS + "memberConfirmsARoundUnlessItPromisedAHigherBallot",

@@ -34,7 +34,7 @@ final class ReaderMutants {
                         .in(LEASES, "reader.point = highestProposed;", "")
                         .caughtBy(EXPLORER + "aReaderThatPausesMissesNoCommand", "the explorer is more direct"),
                 of("transfer-ignores-readers", "a successor leads while a reader's lease holds")
-                        .in("LeadershipTransfer", "&& !readers.hasHolders()", "")
+                        .in("LeadershipTransfer", "&& !shared.readers.hasHolders()", "")
                         .caughtBy(EXPLORER + "aReaderMissesNoSlotOfTheNextLeader", NARROW),
                 of("change-ignores-readers", "new voters take over while a reader's lease holds")
                         .in("SlotWindow", "slot == membershipSlot && readers.hasHolders()", "false")

@@ -2,9 +2,7 @@
 package io.paxos.internal.protocol.learner;
 
 import io.paxos.internal.protocol.EffectsBuilder;
-import io.paxos.internal.protocol.MemberHealth;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.SharedState;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Message.CatchUpPage;
@@ -40,23 +38,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LostValueRepair {
 
+    private final SharedState shared;
     private final Timing timing;
-    private final ProtocolLimits limits;
-    private final Learner learner;
-    private final CatchUp catchUp;
     private final PageRequests requests;
-    private final MemberHealth health;
     private final LostValues lostValues;
     private NodeId source = NodeId.NONE;
     private long nextRequestMillis;
     private long blocksOthersUntilMillis;
 
     public LostValueRepair(SharedState shared) {
+        this.shared = shared;
         this.timing = shared.timing;
-        this.limits = shared.limits;
-        this.learner = shared.learner;
-        this.catchUp = shared.catchUp;
-        this.health = shared.health;
         this.lostValues = shared.lostValues;
         this.requests = new PageRequests(timing.electionTimeoutMinMillis(), shared.random.split());
     }
@@ -66,7 +58,7 @@ public final class LostValueRepair {
         if (request.knownChosen() < request.slots().first()
                 && lostValues.contains(request.slots().first())) {
             blocksOthersUntilMillis = out.nowMillis() + 2 * timing.electionTimeoutMaxMillis();
-            health.setBlocksOthers(true);
+            shared.health.setBlocksOthers(true);
         }
     }
 
@@ -83,7 +75,7 @@ public final class LostValueRepair {
 
     public void onTime(EffectsBuilder out) {
         if (lostValues.isEmpty() || out.nowMillis() >= blocksOthersUntilMillis) {
-            health.setBlocksOthers(false);
+            shared.health.setBlocksOthers(false);
         }
     }
 
@@ -93,7 +85,7 @@ public final class LostValueRepair {
         boolean due = requests.isInFlight() ? requests.isOverdue(now) : now >= nextRequestMillis;
         if (!lostValues.isEmpty() && due) {
             SlotRange lost = lostValues.lowest();
-            requestPage(lost == null ? null : catchUp.sourceFor(lost.first(), source), out);
+            requestPage(lost == null ? null : shared.catchUp.sourceFor(lost.first(), source), out);
         }
     }
 
@@ -109,8 +101,8 @@ public final class LostValueRepair {
         }
         source = from;
         long nonce = requests.begin(out.nowMillis());
-        long last = Math.min(lost.last(), lost.first() + limits.pageSlotsMax() - 1);
-        out.sendNow(from, new CatchUpRequest(nonce, new SlotRange(lost.first(), last), learner.knownChosen()));
+        long last = Math.min(lost.last(), lost.first() + shared.limits.pageSlotsMax() - 1);
+        out.sendNow(from, new CatchUpRequest(nonce, new SlotRange(lost.first(), last), shared.learner.knownChosen()));
     }
 
     public void onPage(MemberId from, CatchUpPage page, EffectsBuilder out) {

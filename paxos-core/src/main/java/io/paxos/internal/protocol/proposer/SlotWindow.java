@@ -4,13 +4,8 @@ package io.paxos.internal.protocol.proposer;
 import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.InvariantViolation;
-import io.paxos.internal.protocol.MemberHealth;
-import io.paxos.internal.protocol.Memberships;
-import io.paxos.internal.protocol.PeerClaims;
-import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.SharedState;
 import io.paxos.internal.protocol.SlotPace;
-import io.paxos.internal.protocol.acceptor.Acceptor;
 import io.paxos.internal.protocol.learner.Learner;
 import io.paxos.internal.protocol.learner.LearnerReplication;
 import io.paxos.internal.protocol.read.ReaderLeases;
@@ -45,18 +40,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotWindow {
 
-    private final ProtocolLimits limits;
-    private final Memberships memberships;
+    private final SharedState shared;
     private final BallotScope scope;
-    private final Acceptor acceptor;
     private final Learner learner;
     private final LeaderClock clock;
     private final PendingCommands pending;
-    private final SessionExpiry expiry;
-    private final MemberHealth health;
-    private final Timestamps timestamps;
     private final ReaderLeases readers;
-    private final PeerClaims peers;
     private final TreeMap<Long, OpenSlot> inFlight = new TreeMap<>();
     private final TreeMap<Long, Value> recovered = new TreeMap<>();
     private final LearnerReplication replication;
@@ -84,21 +73,15 @@ final class SlotWindow {
             LeaderClock clock,
             PendingCommands pending,
             LearnerReplication replication) {
-        this.limits = shared.limits;
-        this.memberships = shared.memberships;
+        this.shared = shared;
         this.scope = scope;
-        this.acceptor = shared.acceptor;
         this.learner = shared.learner;
         this.clock = clock;
         this.pending = pending;
         this.replication = replication;
-        this.expiry = shared.expiry;
-        this.health = shared.health;
-        this.timestamps = shared.timestamps;
         this.readers = shared.readers;
-        this.peers = shared.peers;
         this.notifier = new ChosenNotifier(shared.timing);
-        this.retransmitter = new AcceptRetransmitter(shared.timing, scope, acceptor);
+        this.retransmitter = new AcceptRetransmitter(shared.timing, scope, shared.acceptor);
     }
 
     /**
@@ -114,8 +97,9 @@ final class SlotWindow {
         recovered.putAll(values);
         nextSlot = firstFreeSlot;
         retransmitter.start();
-        pacer.start(Math.min(limits.inFlightSlotsMax(), scope.membership().alpha()));
-        expiry.onElected();
+        pacer.start(
+                Math.min(shared.limits.inFlightSlotsMax(), scope.membership().alpha()));
+        shared.expiry.onElected();
         // A no-op at the new ballot shows that the leader can get values chosen, even without commands.
         recovered.put(nextSlot, Batch.noOp(timestamp).encode());
         lastRecoverySlot = nextSlot;
@@ -133,9 +117,9 @@ final class SlotWindow {
     }
 
     private boolean hasCapacity() {
-        return inFlight.size() < limits.inFlightSlotsMax()
-                && bytesInFlight < limits.inFlightBytesMax()
-                && health.mayOpenSlots()
+        return inFlight.size() < shared.limits.inFlightSlotsMax()
+                && bytesInFlight < shared.limits.inFlightBytesMax()
+                && shared.health.mayOpenSlots()
                 && !clock.mustWait();
     }
 
@@ -146,7 +130,7 @@ final class SlotWindow {
 
     private boolean hasCommandsToPropose(long nowMillis) {
         return !pending.isEmpty()
-                && !timestamps.holdsCommands()
+                && !shared.timestamps.holdsCommands()
                 && mayPropose(nextSlot)
                 && pacer.mayOpen(inFlight, pending.bytes(), nowMillis);
     }
@@ -179,12 +163,12 @@ final class SlotWindow {
                 membershipCommand = null;
             } else if (hasCommandsToPropose(out.nowMillis())) {
                 propose(pending.takeBatch(pacer.enoughBytes(inFlight.size())), out);
-            } else if (expiry.isDue(clock.peek(nextSlot)) && mayPropose(nextSlot)) {
+            } else if (shared.expiry.isDue(clock.peek(nextSlot)) && mayPropose(nextSlot)) {
                 propose(List.of(Command.tick()), out);
-            } else if (nextSlot < memberships.history().effectiveFrom() && mayPropose(nextSlot)) {
+            } else if (nextSlot < shared.memberships.history().effectiveFrom() && mayPropose(nextSlot)) {
                 propose(List.of(Command.noOp()), out); // lets a membership change take effect in an idle cluster
             } else {
-                recordIdleTime(peers.view().unrecordedMillisMax(), out);
+                recordIdleTime(shared.peers.view().unrecordedMillisMax(), out);
                 return;
             }
         }
@@ -195,18 +179,18 @@ final class SlotWindow {
         if (clock.unrecordedMillis() >= millisMin
                 && nextSlot == learner.knownChosen() + 1
                 && hasCapacity()
-                && health.mayVote()
+                && shared.health.mayVote()
                 && mayPropose(nextSlot)) {
             propose(List.of(Command.tick()), out);
         }
     }
 
     private void propose(List<Command> commands, EffectsBuilder out) {
-        propose(new Batch(0, clock.takeTimestamp(nextSlot), 0, commands, timestamps.take(nextSlot)), out);
+        propose(new Batch(0, clock.takeTimestamp(nextSlot), 0, commands, shared.timestamps.take(nextSlot)), out);
     }
 
     private void propose(Batch batch, EffectsBuilder out) {
-        expiry.onProposed(batch.agreedTimeMillis());
+        shared.expiry.onProposed(batch.agreedTimeMillis());
         open(new Proposal(nextSlot, ballot, batch.encode()), out);
         nextSlot++;
     }
@@ -226,11 +210,11 @@ final class SlotWindow {
         inFlight.put(proposal.slot(), new OpenSlot(proposal, out.nowMillis()));
         bytesInFlight += proposal.value().length();
         Accept accept = new Accept(proposal);
-        for (NodeId other : memberships.otherVoters()) {
+        for (NodeId other : shared.memberships.otherVoters()) {
             out.sendNow(other, accept);
         }
         readers.onProposed(accept, out);
-        acceptor.onAccept(acceptor.self(), accept, out);
+        shared.acceptor.onAccept(shared.acceptor.self(), accept, out);
     }
 
     /** Counts votes at this ballot for open slots. Each voter in the slot's membership counts once. */
@@ -309,7 +293,7 @@ final class SlotWindow {
         chosenInStep.clear();
         boolean isUrgent = atOnce || includesRecoveredSlot || readers.hasHolders();
         if (!notifier.isEmpty() && (isUrgent || isNoticeDue(out.nowMillis()))) {
-            notifier.send(ballot, learner.knownChosen(), memberships.otherVoters(), out);
+            notifier.send(ballot, learner.knownChosen(), shared.memberships.otherVoters(), out);
         }
     }
 

@@ -5,7 +5,6 @@ import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.FollowedLeader;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.SharedState;
-import io.paxos.internal.protocol.learner.Learner;
 import io.paxos.message.Message.ReaderGrant;
 import io.paxos.message.Message.ReaderReport;
 import io.paxos.message.Message.Tenure;
@@ -34,7 +33,6 @@ public final class LocalReader {
     private static final int SLOW_GRANTS_MAX = 20;
 
     private final SharedState shared;
-    private final Learner learner;
     private final boolean isEnabled;
 
     /** The proposals of {@link #ballot} above the commit index. */
@@ -59,7 +57,6 @@ public final class LocalReader {
     /** @param process a number that differs at each start */
     public LocalReader(SharedState shared, long process) {
         this.shared = shared;
-        this.learner = shared.learner;
         this.isEnabled = !shared.memberships.self().isWitness()
                 && shared.leases
                         .localReaders()
@@ -114,7 +111,7 @@ public final class LocalReader {
         wantedUntilMillis = out.nowMillis() + shared.peers.excusedMillis();
         if (out.nowMillis() < leaseEndMillis) {
             advance();
-            long base = Math.max(point, learner.knownChosen());
+            long base = Math.max(point, shared.learner.knownChosen());
             List<Proposal> inFlight =
                     List.copyOf(proposals.subMap(base, false, received, true).values());
             out.notice(new Notice.LocalReadPoint(nonce, base, inFlight, leaseEndMillis));
@@ -160,10 +157,10 @@ public final class LocalReader {
     }
 
     private void advance() {
-        while (!proposals.isEmpty() && proposals.firstKey() <= learner.knownChosen()) {
+        while (!proposals.isEmpty() && proposals.firstKey() <= shared.learner.knownChosen()) {
             proposalBytes -= proposals.pollFirstEntry().getValue().value().length();
         }
-        received = Math.max(received, Math.max(point, learner.knownChosen()));
+        received = Math.max(received, Math.max(point, shared.learner.knownChosen()));
         while (proposals.containsKey(received + 1)) {
             received++;
         }

@@ -8,9 +8,6 @@ import io.paxos.internal.protocol.Memberships;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.PeerClaims;
 import io.paxos.internal.protocol.SharedState;
-import io.paxos.internal.protocol.Timing;
-import io.paxos.internal.protocol.acceptor.Acceptor;
-import io.paxos.internal.protocol.learner.Learner;
 import io.paxos.internal.protocol.proposer.Proposer;
 import io.paxos.message.Message.LeaseSurrender;
 import io.paxos.message.Message.ReadPointAnswer;
@@ -63,14 +60,11 @@ public final class ReadRounds {
     /** One in this many fast rounds asks all voters. Otherwise a slower member that has won once would stay. */
     private static final int FAST_ROUNDS_PER_COMPARISON = 32;
 
-    private final Timing timing;
+    private final SharedState shared;
     private final LeaseTerms terms;
     private final Memberships memberships;
-    private final Acceptor acceptor;
-    private final Learner learner;
     private final FollowedLeader followed;
     private final Proposer proposer;
-    private final LeaseGrants grants;
     private final ReaderLeases readers;
     private final PeerClaims peers;
 
@@ -126,15 +120,12 @@ public final class ReadRounds {
     }
 
     public ReadRounds(SharedState shared, Proposer proposer) {
+        this.shared = shared;
         this.peers = shared.peers;
-        this.timing = shared.timing;
         this.terms = shared.leases;
         this.memberships = shared.memberships;
-        this.acceptor = shared.acceptor;
-        this.learner = shared.learner;
         this.followed = shared.followed;
         this.proposer = proposer;
-        this.grants = shared.grants;
         this.readers = shared.readers;
     }
 
@@ -146,7 +137,7 @@ public final class ReadRounds {
         if (byLease) {
             leaseWantedUntilMillis = out.nowMillis() + peers.excusedMillis();
             if (holdsLease(out.nowMillis())) {
-                out.notice(new Notice.ReadPointReady(nonce, learner.knownChosen(), leaseEndMillis()));
+                out.notice(new Notice.ReadPointReady(nonce, shared.learner.knownChosen(), leaseEndMillis()));
             }
         } else if (proposer.isElected()) {
             enqueue(new Request(self, self, nonce));
@@ -192,11 +183,12 @@ public final class ReadRounds {
      * such promise exists. A crash cannot make that false, so the answer does not wait for an fsync.
      */
     public void onRound(MemberId from, ReadRound round, EffectsBuilder out) {
-        if (!round.ballot().owner().equals(from) || acceptor.promised().isAbove(round.ballot())) {
+        if (!round.ballot().owner().equals(from) || shared.acceptor.promised().isAbove(round.ballot())) {
             return;
         }
         // A candidate grants no lease, because it may raise its own promise at any time.
-        boolean granted = proposer.isIdle() && grants.grant(round.ballot(), round.leaseMillis(), out.nowMillis());
+        boolean granted =
+                proposer.isIdle() && shared.grants.grant(round.ballot(), round.leaseMillis(), out.nowMillis());
         out.sendNow(from.node(), new ReadRoundAnswer(round.ballot(), round.round(), granted));
     }
 
@@ -271,7 +263,8 @@ public final class ReadRounds {
     }
 
     private void begin(EffectsBuilder out) {
-        Round round = new Round(++lastRound, learner.knownChosen(), out.nowMillis(), new ArrayList<>(waiting.values()));
+        Round round = new Round(
+                ++lastRound, shared.learner.knownChosen(), out.nowMillis(), new ArrayList<>(waiting.values()));
         waiting.clear();
         round.readerRequests = readers.takeRequests();
         Round previous = current;
@@ -285,7 +278,7 @@ public final class ReadRounds {
             round.asked = previous.answered;
         }
         current = round;
-        renewalDueMillis = out.nowMillis() + timing.heartbeatMillis();
+        renewalDueMillis = out.nowMillis() + shared.timing.heartbeatMillis();
         send(round, out);
         checkQuorums(round, out); // the leader alone may be a quorum
     }
@@ -312,7 +305,7 @@ public final class ReadRounds {
             return;
         }
         boolean isQuorumLate = round.asked != null && !isFast(round, out.nowMillis());
-        if (isQuorumLate || out.nowMillis() - round.sentMillis >= timing.retransmitMillis()) {
+        if (isQuorumLate || out.nowMillis() - round.sentMillis >= shared.timing.retransmitMillis()) {
             round.asked = null;
             send(round, out);
         }
@@ -346,7 +339,7 @@ public final class ReadRounds {
                 && proposer.isRecovered()
                 && proposer.ballot().equals(ballot)
                 && nowMillis < leaseEndMillis()
-                && isQuorum(learner.knownChosen() + 1, round.granted);
+                && isQuorum(shared.learner.knownChosen() + 1, round.granted);
     }
 
     private long leaseEndMillis() {
@@ -366,7 +359,7 @@ public final class ReadRounds {
     public void surrender(EffectsBuilder out) {
         surrenderedBallot = proposer.ballot();
         leaseRound = null;
-        grants.onSurrender(surrenderedBallot);
+        shared.grants.onSurrender(surrenderedBallot);
         announceSurrender(surrenderedBallot, out);
     }
 
@@ -375,7 +368,7 @@ public final class ReadRounds {
      * is still bound by that lease would ignore this member's prepare.
      */
     public void relaySurrender(Ballot leader, EffectsBuilder out) {
-        grants.onSurrender(leader);
+        shared.grants.onSurrender(leader);
         announceSurrender(leader, out);
     }
 
