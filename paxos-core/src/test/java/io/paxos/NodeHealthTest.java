@@ -72,7 +72,7 @@ class NodeHealthTest {
                 0,
                 0,
                 Map.of(),
-                ClusterView.EMPTY,
+                new ClusterView(null, null, List.of(), null, List.of(), List.of()),
                 false,
                 0,
                 0,

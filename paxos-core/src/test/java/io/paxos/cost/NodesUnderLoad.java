@@ -124,11 +124,12 @@ final class NodesUnderLoad implements Closeable {
     void round(int commands, int bytes) throws InterruptedException {
         CountDownLatch answered = new CountDownLatch(commands);
         for (int i = 0; i < commands; i++) {
-            CommandOutcome refused = nodes.get(leader).submit(new SubmittedCommand(new byte[bytes], 60_000, outcome -> {
-                if (outcome instanceof CommandOutcome.Applied) {
-                    answered.countDown();
-                }
-            }));
+            CommandOutcome refused = nodes.get(leader)
+                    .submit(new SubmittedCommand(new byte[bytes], 60_000, 0, outcome -> {
+                        if (outcome instanceof CommandOutcome.Applied) {
+                            answered.countDown();
+                        }
+                    }));
             if (refused != null) {
                 throw new IllegalStateException(String.valueOf(refused));
             }

@@ -135,7 +135,7 @@ final class TurnedMember implements IdealLinkPorts, Closeable {
         if (!limiter.tryReserve(payload.length)) {
             throw new IllegalStateException("no room for a submission");
         }
-        submissions.add(new SubmittedCommand(payload, 60_000, completion));
+        submissions.add(new SubmittedCommand(payload, 60_000, 0, completion));
     }
 
     // ---- one iteration --------------------------------------------------------------------------------------

@@ -5,7 +5,6 @@ import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.InstallResult;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.apply.RestorePoint;
-import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.read.LoadTracker;
 import io.paxos.internal.node.driver.read.RetainedLog;
@@ -17,7 +16,6 @@ import io.paxos.internal.protocol.Event;
 final class AppliedProgress {
 
     private final DriverParts parts;
-    private final EffectExecutor core;
     private final SnapshotCoordinator snapshots;
     private final RetainedLog log;
     private final LoadTracker load;
@@ -35,7 +33,6 @@ final class AppliedProgress {
             MemberDuties duties,
             DivergenceDetector divergenceDetector) {
         this.parts = parts;
-        this.core = parts.core;
         this.snapshots = snapshots;
         this.log = log;
         this.load = load;
@@ -44,11 +41,11 @@ final class AppliedProgress {
     }
 
     void onApplied(AppliedReport report) {
-        if (core.isStopped()) {
+        if (parts.core.isStopped()) {
             return;
         }
         if (parts.session.showsAnotherProcess(report)) {
-            core.stopAsCopy(parts.session.reasonToStopAsCopy());
+            parts.core.stopAsCopy(parts.session.reasonToStopAsCopy());
             return;
         }
         parts.brief.onSlotInput();
@@ -58,14 +55,12 @@ final class AppliedProgress {
         log.setIndex(report.logIndex());
         parts.session.onApplied(report, parts.clock.iterationMillis());
         if (report.agreedTimeMillis() > parts.replica.agreedTimeMillis()) {
-            core.step(new Event.TimeApplied(report.agreedTimeMillis()));
+            parts.core.step(new Event.TimeApplied(report.agreedTimeMillis()));
         }
         reportNextExpiry(report.nothingExpiresBeforeMillis());
         duties.members().onApplied(report.members());
         duties.reportVoters();
-        for (StateDigest digest : report.digests()) {
-            divergenceDetector.onApplied(digest);
-        }
+        report.digests().forEach(divergenceDetector::onApplied);
     }
 
     void onSnapshotInstalled(InstallResult report) {
@@ -80,7 +75,7 @@ final class AppliedProgress {
     private void reportNextExpiry(long agreedMillis) {
         if (agreedMillis != nextExpiryMillis) {
             nextExpiryMillis = agreedMillis;
-            core.step(new Event.NextExpiry(agreedMillis));
+            parts.core.step(new Event.NextExpiry(agreedMillis));
         }
     }
 }

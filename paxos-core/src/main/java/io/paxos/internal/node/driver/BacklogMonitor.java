@@ -25,9 +25,7 @@ final class BacklogMonitor {
     /** The first and the latest report of an uninterrupted backlog. */
     private record Period(long firstMillis, long lastMillis) {}
 
-    private final DriverPorts ports;
-    private final FrameSender outbox;
-    private final PauseAwareClock clock;
+    private final DriverParts parts;
     private final Timing timing;
     private final Consumer<NodeId> listener;
     private final Consumer<Event.LinkCongested> congestionListener;
@@ -36,15 +34,11 @@ final class BacklogMonitor {
 
     /** @param listener receives the peer of each report of a backlog */
     BacklogMonitor(
-            DriverPorts ports,
-            FrameSender outbox,
-            PauseAwareClock clock,
+            DriverParts parts,
             Timing timing,
             Consumer<NodeId> listener,
             Consumer<Event.LinkCongested> congestionListener) {
-        this.ports = ports;
-        this.outbox = outbox;
-        this.clock = clock;
+        this.parts = parts;
         this.timing = timing;
         this.listener = listener;
         this.congestionListener = congestionListener;
@@ -59,7 +53,7 @@ final class BacklogMonitor {
             }
             return;
         }
-        long nowMillis = clock.iterationMillis();
+        long nowMillis = parts.clock.iterationMillis();
         if (nowMillis < pollAtMillis) {
             return;
         }
@@ -68,10 +62,10 @@ final class BacklogMonitor {
         if (!periods.isEmpty()) {
             periods.values().removeIf(period -> nowMillis - period.lastMillis >= timing.electionTimeoutMinMillis());
         }
-        Set<NodeId> senders = ports.backloggedPeers();
+        Set<NodeId> senders = parts.ports.backloggedPeers();
         if (!senders.isEmpty()) {
             for (NodeId sender : new TreeSet<>(senders)) {
-                outbox.send(sender, new Message.Receiving());
+                parts.outbox.send(sender, new Message.Receiving());
                 report(sender);
             }
         }
@@ -79,7 +73,7 @@ final class BacklogMonitor {
     }
 
     private void reportCongestion() {
-        Map<NodeId, Duration> delays = ports.congestedPeers();
+        Map<NodeId, Duration> delays = parts.ports.congestedPeers();
         if (!delays.isEmpty()) {
             new TreeMap<>(delays)
                     .forEach((peer, delay) ->
@@ -89,7 +83,7 @@ final class BacklogMonitor {
 
     /** Records a backlog on the link to or from the peer. */
     void report(NodeId peer) {
-        long nowMillis = clock.iterationMillis();
+        long nowMillis = parts.clock.iterationMillis();
         Period known = periods.get(peer);
         periods.put(peer, new Period(known == null ? nowMillis : known.firstMillis, nowMillis));
         listener.accept(peer);

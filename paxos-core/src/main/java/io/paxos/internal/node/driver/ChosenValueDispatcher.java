@@ -21,15 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChosenValueDispatcher {
 
+    private final DriverParts parts;
     private final ApplyFeed feed;
     private final CommitTimeline timeline;
     private final SnapshotCoordinator snapshots;
     private final LogReads logReads;
     private final LostSlotProbe lostSlot;
     private final FailureRecovery failures;
-    private final FrameSender outbox;
-    private final WorkerPorts ports;
-    private final PauseAwareClock clock;
     private final long retryMillis;
     private final int pageBytesMax;
     private final int pageSlotsMax;
@@ -50,15 +48,13 @@ final class ChosenValueDispatcher {
             LogReads logReads,
             LostSlotProbe lostSlot,
             FailureRecovery failures) {
+        this.parts = parts;
         this.feed = parts.feed;
         this.timeline = timeline;
         this.snapshots = snapshots;
         this.logReads = logReads;
         this.lostSlot = lostSlot;
         this.failures = failures;
-        this.outbox = parts.outbox;
-        this.ports = parts.workers;
-        this.clock = parts.clock;
         this.retryMillis = options.timing().heartbeatMillis();
         this.pageBytesMax = options.limits().pageBytesMax();
         this.pageSlotsMax = options.limits().pageSlotsMax();
@@ -91,17 +87,17 @@ final class ChosenValueDispatcher {
         if (!chosen.isEmpty()) {
             logReads.onFed(chosen);
             failures.skips().beforeApply(chosen);
-            ports.apply(chosen);
+            parts.workers.apply(chosen);
         }
     }
 
     /** Reads the next page for the state machine, if it lags and its backlog has capacity. */
     void readForApply() {
         releaseWaiting();
-        JournalRead read = feed.nextRead(lastReadId + 1, clock.iterationMillis());
+        JournalRead read = feed.nextRead(lastReadId + 1, parts.clock.iterationMillis());
         if (read != null) {
             feedReadId = ++lastReadId;
-            ports.readChosen(read);
+            parts.workers.readChosen(read);
         }
     }
 
@@ -123,7 +119,7 @@ final class ChosenValueDispatcher {
     private void begin(@Nullable JournalRead read) {
         if (read != null) {
             lastReadId++;
-            ports.readChosen(read);
+            parts.workers.readChosen(read);
         }
     }
 
@@ -143,7 +139,7 @@ final class ChosenValueDispatcher {
         snapshots.onCatchUpRead(first);
         lastReadId++;
         catchUpReads.put(lastReadId, request);
-        ports.readChosen(new JournalRead(lastReadId, new SlotRange(first, last), pageBytesMax));
+        parts.workers.readChosen(new JournalRead(lastReadId, new SlotRange(first, last), pageBytesMax));
         return true;
     }
 
@@ -159,7 +155,7 @@ final class ChosenValueDispatcher {
     /** Delivers the result of a journal read to the component or member that has requested it. */
     void onPageRead(JournalRead read, List<Proposal> chosen) {
         if (read.id() == feedReadId) {
-            apply(feed.onPageRead(chosen, clock.iterationMillis() + retryMillis));
+            apply(feed.onPageRead(chosen, parts.clock.iterationMillis() + retryMillis));
             return;
         }
         logReads.onPageRead(read, chosen);
@@ -168,7 +164,7 @@ final class ChosenValueDispatcher {
         Notice.CatchUpRead request = catchUpReads.remove(read.id());
         if (request != null && failures.skips().mayReceive(request.to(), chosen)) {
             long first = request.slots().first();
-            outbox.send(
+            parts.outbox.send(
                     request.to(),
                     new Message.CatchUpPage(request.nonce(), first, chosen, snapshots.floor(), feed.knownChosen()));
         }

@@ -10,10 +10,8 @@ import io.paxos.message.Message.Heartbeat;
 import io.paxos.message.Message.RefusalReason;
 import io.paxos.model.Command;
 import io.paxos.model.DurableRecord;
-import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -29,19 +27,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Used only by the driver's thread.
  */
 public final class EffectExecutor {
-
-    /** Callbacks to the driver. They must not step the core, but {@link #onNotice} may stop it. */
-    interface Owner {
-        /** Called before this node stores the {@link Founding}: the id and initial membership of its cluster. */
-        void onAdopting(Founding founding);
-
-        /** Called for each heartbeat that this node sends as leader. */
-        void onHeartbeatSent(Heartbeat heartbeat);
-
-        void onChosen(List<Proposal> chosen);
-
-        void onNotice(Notice notice);
-    }
 
     /** Receives each step of the core before its effects are executed. A property of the simulator may implement it. */
     public interface StepObserver {
@@ -61,7 +46,7 @@ public final class EffectExecutor {
     private final ReleaseQueue releaseQueue = new ReleaseQueue();
     private final ArrayDeque<Message> messagesToSelf = new ArrayDeque<>(1);
     private Consumer<NodeId> forwardListener = hop -> {};
-    private @Nullable Owner owner;
+    private @Nullable EffectRouter owner;
     private boolean stopped;
 
     EffectExecutor(
@@ -85,11 +70,11 @@ public final class EffectExecutor {
     }
 
     /** Sets the receiver of the callbacks, whose parts need this object. Call it before the first step. */
-    void setOwner(Owner receiver) {
+    void setOwner(EffectRouter receiver) {
         owner = receiver;
     }
 
-    private Owner owner() {
+    private EffectRouter owner() {
         return Objects.requireNonNull(owner);
     }
 

@@ -10,69 +10,58 @@ import io.paxos.model.Founding;
 import io.paxos.model.Proposal;
 import java.util.List;
 
-/** Passes the core's chosen values and notices to the parts of the driver that they concern. */
-final class EffectRouter implements EffectExecutor.Owner {
-    private final DriverParts parts;
-    private final SnapshotCoordinator snapshots;
-    private final ChosenValueDispatcher chosenDispatcher;
-    private final ReadScheduler reads;
-    private final MemberDuties duties;
-    private final PauseAwareClock clock;
+/**
+ * Passes the core's chosen values and notices to the parts of the driver that they concern. Its methods must not step
+ * the core, but {@link #onNotice} may stop it.
+ */
+record EffectRouter(
+        DriverParts parts,
+        SnapshotCoordinator snapshots,
+        ChosenValueDispatcher chosenDispatcher,
+        ReadScheduler reads,
+        MemberDuties duties) {
 
-    EffectRouter(
-            DriverParts parts,
-            SnapshotCoordinator snapshots,
-            ChosenValueDispatcher chosenDispatcher,
-            ReadScheduler reads,
-            MemberDuties duties) {
-        this.parts = parts;
-        this.snapshots = snapshots;
-        this.chosenDispatcher = chosenDispatcher;
-        this.reads = reads;
-        this.duties = duties;
-        this.clock = parts.clock;
-    }
-
-    @Override
-    public void onAdopting(Founding founding) {
+    /** Called before this node stores the {@link Founding}: the id and initial membership of its cluster. */
+    void onAdopting(Founding founding) {
         snapshots.setFounding(founding);
         duties.members().onFounded(founding.membership());
         parts.workers.onFounded(founding);
     }
 
-    @Override
-    public void onHeartbeatSent(Heartbeat heartbeat) {
+    /** Called for each heartbeat that this node sends as leader. */
+    void onHeartbeatSent(Heartbeat heartbeat) {
         parts.leaderMonitor.onHeartbeatSent(heartbeat);
     }
 
-    @Override
-    public void onChosen(List<Proposal> values) {
+    void onChosen(List<Proposal> values) {
         parts.ports.onChosen(values);
         chosenDispatcher.onChosen(values);
     }
 
-    @Override
-    public void onNotice(Notice notice) {
+    void onNotice(Notice notice) {
         parts.brief.onNotice();
         if (notice instanceof Notice.LeaderChanged changed) {
             parts.leaderMonitor.onLeaderChanged(changed);
             snapshots.leader(changed.leader().owner().node());
             parts.commandFeeder.onLeaderChanged(changed.leader().owner().node());
-            reads.leaderChanged(clock.iterationMillis());
+            reads.leaderChanged(parts.clock.iterationMillis());
             parts.session.onLeaderChanged(parts.leaderMonitor.takesCommands());
         } else if (notice instanceof Notice.CommandsRefused refused) {
             if (refused.session().equals(parts.session.id())) {
-                parts.session.onRejectedRemotely(refused.firstSequence(), refused.reason(), clock.iterationMillis());
+                parts.session.onRejectedRemotely(
+                        refused.firstSequence(), refused.reason(), parts.clock.iterationMillis());
                 return;
             }
             parts.commandFeeder.onClientRefused(refused.session());
         } else if (notice instanceof Notice.ReadPointReady ready) {
             boolean byLease = ready.leaseEndMillis() != 0;
-            long leaseEndMillis = byLease ? clock.iterationMillis() + ready.leaseEndMillis() - clock.coreMillis() : 0;
+            long leaseEndMillis =
+                    byLease ? parts.clock.iterationMillis() + ready.leaseEndMillis() - parts.clock.coreMillis() : 0;
             reads.ready(ready.nonce(), ready.point(), leaseEndMillis);
             return;
         } else if (notice instanceof Notice.LocalReadPoint local) {
-            reads.readyLocally(local, clock.iterationMillis() + local.leaseEndMillis() - clock.coreMillis());
+            reads.readyLocally(
+                    local, parts.clock.iterationMillis() + local.leaseEndMillis() - parts.clock.coreMillis());
             return;
         } else if (notice instanceof Notice.CatchUpRead read) {
             if (!chosenDispatcher.readForCatchUp(read)) {

@@ -38,8 +38,7 @@ final class MessageRouter {
         this.divergenceDetector = divergenceDetector;
         this.duties = duties;
         this.skips = skips;
-        this.backlogs =
-                new BacklogMonitor(parts.ports, parts.outbox, parts.clock, timing, this::onBacklog, this::onCongestion);
+        this.backlogs = new BacklogMonitor(parts, timing, this::onBacklog, this::onCongestion);
     }
 
     BacklogMonitor backlogs() {

@@ -73,7 +73,7 @@ final class HolderStatuses {
                 0,
                 0,
                 Map.of(),
-                ClusterView.EMPTY,
+                new ClusterView(null, null, List.of(), null, List.of(), List.of()),
                 isLoading,
                 0,
                 1,

@@ -150,7 +150,7 @@ public final class SoleVoter implements IdealLinkPorts, Application {
     List<CommandOutcome> submit(long timeoutMillis) {
         List<CommandOutcome> outcomes = new ArrayList<>();
         assertTrue(limiter.tryReserve(1));
-        iterate(driver -> driver.submit(new SubmittedCommand(new byte[1], timeoutMillis, outcomes::add)));
+        iterate(driver -> driver.submit(new SubmittedCommand(new byte[1], timeoutMillis, 0, outcomes::add)));
         return outcomes;
     }
 

@@ -14,11 +14,6 @@ import io.paxos.internal.node.client.CommandOutcome;
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record SubmittedCommand(byte[] payload, long timeoutMillis, int requiredRelease, Completion completion) {
 
-    /** Creates a command that every member can apply. */
-    public SubmittedCommand(byte[] payload, long timeoutMillis, Completion completion) {
-        this(payload, timeoutMillis, 0, completion);
-    }
-
     public SubmittedCommand with(Completion other) {
         return new SubmittedCommand(payload, timeoutMillis, requiredRelease, other);
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
@@ -55,24 +57,25 @@ final class ChangePlan {
         switch (edit.kind()) {
             case ADD, ADD_WITNESS -> {
                 addedAsWitness.put(node, edit.kind() == MembershipEdits.EditKind.ADD_WITNESS);
-                require(voters.add(node), node + " is already a voter");
+                checkArgument(voters.add(node), node + " is already a voter");
                 learners.remove(node);
             }
-            case ADD_LEARNER -> require(!voters.contains(node) && learners.add(node), node + " is already a member");
-            case REMOVE -> require(voters.remove(node) || learners.remove(node), node + " is not a member");
+            case ADD_LEARNER ->
+                checkArgument(!voters.contains(node) && learners.add(node), node + " is already a member");
+            case REMOVE -> checkArgument(voters.remove(node) || learners.remove(node), node + " is not a member");
             case PROMOTE -> {
-                require(learners.remove(node), node + " is not a learner");
+                checkArgument(learners.remove(node), node + " is not a learner");
                 voters.add(node);
             }
             case DEMOTE -> {
-                require(voters.remove(node), node + " is not a voter");
-                require(
+                checkArgument(voters.remove(node), node + " is not a voter");
+                checkArgument(
                         !baseVoters.getOrDefault(node, MemberId.NONE).isWitness(),
                         node + " is a witness, and is useless without a vote; remove it instead");
                 learners.add(node);
             }
             case REPLACE -> {
-                require(voters.contains(node), node + " is not a voter");
+                checkArgument(voters.contains(node), node + " is not a voter");
                 replacedVoters.add(node);
             }
             case REMOVE_ALL_VOTERS -> voters.clear();
@@ -83,23 +86,17 @@ final class ChangePlan {
     }
 
     private void validate(int learnersMax) {
-        require(!voters.isEmpty(), "no voter would be left");
-        require(!voters.contains(NodeId.NONE) && !learners.contains(NodeId.NONE), "a member needs a node id");
-        require(
+        checkArgument(!voters.isEmpty(), "no voter would be left");
+        checkArgument(!voters.contains(NodeId.NONE) && !learners.contains(NodeId.NONE), "a member needs a node id");
+        checkArgument(
                 voters.size() <= Membership.VOTERS_MAX,
                 voters.size() + " voters exceed the limit of " + Membership.VOTERS_MAX);
-        require(learners.size() <= learnersMax, learners.size() + " learners exceed the limit of " + learnersMax);
-        require(
+        checkArgument(learners.size() <= learnersMax, learners.size() + " learners exceed the limit of " + learnersMax);
+        checkArgument(
                 voters.size() + learners.size() <= Membership.MEMBERS_MAX,
                 "the members exceed the limit of " + Membership.MEMBERS_MAX);
         quorums.requireFits(voters.size());
-        require(!isResult(base), "version " + base.version() + " already has these members and quorums");
-    }
-
-    private static void require(boolean condition, String message) {
-        if (!condition) {
-            throw new IllegalArgumentException(message);
-        }
+        checkArgument(!isResult(base), "version " + base.version() + " already has these members and quorums");
     }
 
     /** Returns the membership of the learner step, or null if the change needs none. */
@@ -136,7 +133,7 @@ final class ChangePlan {
     /** Returns the membership of the final step, given the member id of each of the {@link #newVoters}. */
     Membership finalStep(List<MemberId> newVoters) {
         for (MemberId voter : newVoters) {
-            require(
+            checkArgument(
                     addedAsWitness.getOrDefault(voter.node(), voter.isWitness()) == voter.isWitness(),
                     voter.node()
                             + (voter.isWitness()

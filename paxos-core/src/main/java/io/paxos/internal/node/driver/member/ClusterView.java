@@ -25,9 +25,6 @@ public record ClusterView(
         List<NodeId> slowPeers,
         List<NodeId> rivals) {
 
-    /** The view of a node that has received nothing from other members. */
-    public static final ClusterView EMPTY = new ClusterView(null, null, List.of(), null, List.of(), List.of());
-
     /** Explains why the rivals make this node refuse commands. The advice names the given operator command. */
     public String rivalReason(String command) {
         return RivalClusters.describe(rivals, command);

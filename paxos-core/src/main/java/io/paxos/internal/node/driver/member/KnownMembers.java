@@ -4,6 +4,7 @@ package io.paxos.internal.node.driver.member;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.apply.RestorePoint;
+import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.FrameFilter;
 import io.paxos.internal.node.driver.command.NodeSession;
@@ -61,17 +62,15 @@ public final class KnownMembers {
     private long announcedVersion;
 
     KnownMembers(
-            MemberId self,
-            DriverPorts ports,
-            FrameFilter filter,
+            DriverParts parts,
             SnapshotCoordinator snapshots,
             DivergenceDetector divergenceDetector,
             ProgressReports reports,
             KnownAddresses exchange,
             MemberStates states) {
-        this.self = self;
-        this.ports = ports;
-        this.filter = filter;
+        this.self = parts.self;
+        this.ports = parts.ports;
+        this.filter = parts.filter;
         this.snapshots = snapshots;
         this.divergenceDetector = divergenceDetector;
         this.reports = reports;

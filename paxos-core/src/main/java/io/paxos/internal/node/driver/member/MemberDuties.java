@@ -99,9 +99,8 @@ public final class MemberDuties {
                 this::sendState,
                 parts.session::setReleases,
                 timing);
-        this.members = new KnownMembers(
-                parts.self, parts.ports, parts.filter, snapshots, divergenceDetector, reports, exchange, memberStates);
-        this.rivals = new RivalClusters(parts.ports, parts.outbox, members, clock, timing);
+        this.members = new KnownMembers(parts, snapshots, divergenceDetector, reports, exchange, memberStates);
+        this.rivals = new RivalClusters(parts, members, timing);
         this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
         this.fetchingMembers = new FetchingMembers(timing.electionTimeoutMaxMillis());
         this.preference = new LeaderPreference(parts.self.node(), options.preferredLeaders(), timing);

@@ -4,12 +4,7 @@ package io.paxos.internal.node.driver.member;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.MemberTable.ChosenMembership;
 import io.paxos.internal.node.apply.NodeAddress;
-import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.DriverParts;
-import io.paxos.internal.node.driver.EffectExecutor;
-import io.paxos.internal.node.driver.FrameSender;
-import io.paxos.internal.node.driver.PauseAwareClock;
-import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Open;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Reason;
 import io.paxos.internal.protocol.Event;
@@ -67,28 +62,18 @@ public final class PendingChanges {
         }
     }
 
+    private final DriverParts parts;
     private final KnownMembers members;
-    private final ProgressReports reports;
     private final FutureVoters futureVoters;
-    private final EffectExecutor core;
-    private final FrameSender outbox;
-    private final NodeSession session;
-    private final ApplyFeed feed;
-    private final PauseAwareClock clock;
     private final Timing timing;
     private final List<Waiting> waiting = new ArrayList<>();
     private long lastNonce;
     private long attemptAtMillis;
 
     PendingChanges(DriverParts parts, KnownMembers members, FutureVoters futureVoters, Timing timing) {
+        this.parts = parts;
         this.members = members;
-        this.reports = members.reports();
         this.futureVoters = futureVoters;
-        this.core = parts.core;
-        this.outbox = parts.outbox;
-        this.session = parts.session;
-        this.feed = parts.feed;
-        this.clock = parts.clock;
         this.timing = timing;
     }
 
@@ -97,7 +82,7 @@ public final class PendingChanges {
             completion.accept(ChangeMessages.TOO_MANY);
             return;
         }
-        waiting.add(new Waiting(request, clock.iterationMillis(), timeoutMillis, completion));
+        waiting.add(new Waiting(request, parts.clock.iterationMillis(), timeoutMillis, completion));
         attemptAtMillis = Long.MIN_VALUE;
     }
 
@@ -113,7 +98,7 @@ public final class PendingChanges {
     boolean deferIfUpgradeRequired(NodeId from, Message.ChangeRequest request) {
         NodeId outdated = members.memberNeedingUpgrade();
         if (outdated != null) {
-            outbox.send(
+            parts.outbox.send(
                     from,
                     new Message.ChangeAnswer(
                             request.origin(),
@@ -128,7 +113,7 @@ public final class PendingChanges {
 
     /** Advances all requests and checks their deadlines, once per heartbeat interval. */
     void endIteration(boolean removed) {
-        long nowMillis = clock.iterationMillis();
+        long nowMillis = parts.clock.iterationMillis();
         if (waiting.isEmpty() || nowMillis < attemptAtMillis) {
             return;
         }
@@ -147,7 +132,8 @@ public final class PendingChanges {
             each.completion.accept(outcome);
         }
         if (!waiting.isEmpty()) {
-            members.others().forEach(node -> outbox.send(node, new Message.ProgressRequest(feed.knownChosen())));
+            members.others()
+                    .forEach(node -> parts.outbox.send(node, new Message.ProgressRequest(parts.feed.knownChosen())));
         }
     }
 
@@ -215,7 +201,7 @@ public final class PendingChanges {
         if (!table.history().allowsChanges() || table.history().current().version() > plan.finalVersion()) {
             return null;
         }
-        boolean mayCorrect = clock.iterationMillis() - change.startMillis >= timing.electionTimeoutMinMillis();
+        boolean mayCorrect = parts.clock.iterationMillis() - change.startMillis >= timing.electionTimeoutMinMillis();
         NodeId withoutAddress = null;
         for (Map.Entry<NodeId, String> wanted : plan.addresses().entrySet()) {
             NodeId node = wanted.getKey();
@@ -223,9 +209,9 @@ public final class PendingChanges {
             if (!table.isMember(node) || stored.equals(wanted.getValue())) {
                 continue;
             }
-            boolean silent = mayCorrect && reports.memberAnsweringSince(node, change.startMillis) == null;
+            boolean silent = mayCorrect && members.reports().memberAnsweringSince(node, change.startMillis) == null;
             if (stored.isEmpty() || (silent && change.correctedAddresses.add(node))) {
-                session.submitAddress(node, new NodeAddress(wanted.getValue(), ""));
+                parts.session.submitAddress(node, new NodeAddress(wanted.getValue(), ""));
             }
             if (stored.isEmpty() && table.history().current().isLearner(node)) {
                 withoutAddress = node;
@@ -246,7 +232,7 @@ public final class PendingChanges {
                 return ChangeMessages.olderRelease(node, reported, agreed);
             }
             // Ignore answers from before this request, because the operator may have wiped the node's directory since.
-            MemberId voter = reports.memberAnsweringSince(node, change.startMillis);
+            MemberId voter = members.reports().memberAnsweringSince(node, change.startMillis);
             if (voter == null || !change.request.allowsAsVoter(voter)) {
                 return ChangeMessages.unreachable(node, table, members);
             }
@@ -272,7 +258,7 @@ public final class PendingChanges {
         if (!table.history().isComplete()) {
             if (change.request.force() && table.history().current().hasWitness()) {
                 // The leader then stops waiting for the full voters that this request removes.
-                core.stepAndDrain(new Event.ChangeRequested(++lastNonce, next, true));
+                parts.core.stepAndDrain(new Event.ChangeRequested(++lastNonce, next, true));
             }
             return incomplete(table);
         }
@@ -286,14 +272,15 @@ public final class PendingChanges {
             change.answer = null;
         }
         futureVoters.onRequested(next);
-        core.stepAndDrain(new Event.ChangeRequested(change.nonce, next, change.request.force()));
+        parts.core.stepAndDrain(new Event.ChangeRequested(change.nonce, next, change.request.force()));
         return change.answer == null
                 ? ChangeMessages.notChosen(next)
                 : ChangeMessages.deferred(change.answer, next, table, members);
     }
 
     private Open incomplete(MemberTable table) {
-        return ChangeMessages.incomplete(table.history(), reports, members.wipedVoters(), feed.knownChosen());
+        return ChangeMessages.incomplete(
+                table.history(), members.reports(), members.wipedVoters(), parts.feed.knownChosen());
     }
 
     public void close() {

@@ -2,9 +2,7 @@
 package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.node.client.CommandOutcome;
-import io.paxos.internal.node.driver.DriverPorts;
-import io.paxos.internal.node.driver.FrameSender;
-import io.paxos.internal.node.driver.PauseAwareClock;
+import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
@@ -42,10 +40,8 @@ public final class RivalClusters {
     /** How long a silent rival counts if the configuration does not name it, in multiples of the first wait. */
     private static final int SILENT_WAITS_MAX = 10;
 
-    private final DriverPorts ports;
-    private final FrameSender outbox;
+    private final DriverParts parts;
     private final KnownMembers members;
-    private final PauseAwareClock clock;
     private final long askIntervalMillis;
     private final long firstAnswersMillis;
     private final Set<NodeId> configured;
@@ -59,20 +55,18 @@ public final class RivalClusters {
     private long waitEndMillis = Long.MAX_VALUE;
     private long askAtMillis = Long.MIN_VALUE;
 
-    RivalClusters(DriverPorts ports, FrameSender outbox, KnownMembers members, PauseAwareClock clock, Timing timing) {
-        this.ports = ports;
-        this.outbox = outbox;
+    RivalClusters(DriverParts parts, KnownMembers members, Timing timing) {
+        this.parts = parts;
         this.members = members;
-        this.clock = clock;
         this.askIntervalMillis = timing.heartbeatMillis();
         this.firstAnswersMillis = Math.max(FIRST_ANSWERS_MILLIS_MIN, timing.electionTimeoutMaxMillis());
-        this.configured = new TreeSet<>(ports.peers().configuredNodes());
+        this.configured = new TreeSet<>(parts.ports.peers().configuredNodes());
         this.awaited = new TreeSet<>(configured);
     }
 
     /** Inspects a frame of another node, whether it reaches the core or not. */
     public void onFrame(Frame frame) {
-        Founding own = outbox.founding();
+        Founding own = parts.outbox.founding();
         if (own == null || !members.isOnlyVoter() || frame.group() != 0) {
             return;
         }
@@ -80,15 +74,15 @@ public final class RivalClusters {
         awaited.remove(sender);
         if (frame.founding().isNone() || frame.founding().equals(own.id()) || members.wasListedSinceChanges(sender)) {
             rivals.remove(sender);
-        } else if (rivals.put(sender, clock.iterationMillis()) == null && rivals.size() == 1) {
-            ports.peers().onRivalFound(describe(known(), "member"));
+        } else if (rivals.put(sender, parts.clock.iterationMillis()) == null && rivals.size() == 1) {
+            parts.ports.peers().onRivalFound(describe(known(), "member"));
         }
     }
 
     /** Asks the configured non-members, and ends the first wait. */
     public void onTime() {
-        long nowMillis = clock.iterationMillis();
-        Founding own = outbox.founding();
+        long nowMillis = parts.clock.iterationMillis();
+        Founding own = parts.outbox.founding();
         if (own == null || nowMillis < askAtMillis) {
             return;
         }
@@ -104,9 +98,9 @@ public final class RivalClusters {
                 .removeIf(rival -> !configured.contains(rival.getKey())
                         && nowMillis - rival.getValue() > SILENT_WAITS_MAX * firstAnswersMillis);
         for (NodeId node : configured) {
-            if (!members.isListed(node) && ports.isReachable(node)) {
+            if (!members.isListed(node) && parts.ports.isReachable(node)) {
                 // A voter ignores a non-member that claims a founding, unless membership changes are enabled.
-                outbox.send(node, new Message.FollowRequest(FoundingId.NONE));
+                parts.outbox.send(node, new Message.FollowRequest(FoundingId.NONE));
             }
         }
     }

@@ -10,11 +10,8 @@ import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.DriverParts;
-import io.paxos.internal.node.driver.EffectExecutor;
 import io.paxos.internal.node.driver.ForcedMark;
-import io.paxos.internal.node.driver.FrameSender;
 import io.paxos.internal.node.driver.TickPort;
-import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.member.WitnessLog;
 import io.paxos.internal.node.driver.read.RetainedLog;
 import io.paxos.internal.node.driver.read.VolumeLimits;
@@ -52,20 +49,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotCoordinator {
 
+    private final DriverParts parts;
     private final MemberId self;
     private final RestorePoint restored;
     private final SnapshotPorts ports;
-    private final EffectExecutor core;
-    private final FrameSender outbox;
 
     /** Called when a received snapshot has replaced the state. */
     private final Consumer<InstallResult> onInstalled;
 
     private final ApplyFeed feed;
-    private final NodeSession session;
     private final RetainedLog log;
     private final WitnessLog witnessLog;
-    private final ForcedMark mark;
     private final TrimmedPeers trimmedPeers;
     private final SnapshotSchedule schedule;
     private final SnapshotServer server;
@@ -96,19 +90,16 @@ public final class SnapshotCoordinator {
             RetainedLog log,
             Consumer<InstallResult> onInstalled,
             long seed) {
+        this.parts = parts;
         this.self = recovered.self();
         this.restored = restored;
         this.ports = parts.workers.snapshots();
-        this.core = parts.core;
-        this.outbox = parts.outbox;
         this.onInstalled = onInstalled;
         this.feed = parts.feed;
-        this.session = parts.session;
         this.log = log;
         this.witnessLog = new WitnessLog(parts, log, options);
-        this.mark = parts.mark;
         this.trimmedPeers =
-                new TrimmedPeers(feed, outbox::send, options.timing().electionTimeoutMaxMillis());
+                new TrimmedPeers(feed, parts.outbox::send, options.timing().electionTimeoutMaxMillis());
         this.knownChosenAtStart = Math.max(recovered.floor(), recovered.knownChosen());
         this.isGapDamaged = recovered.unknown().stream()
                 .anyMatch(damaged -> damaged.contains(knownChosenAtStart + 1) && damaged.contains(restored.slot()));
@@ -299,7 +290,7 @@ public final class SnapshotCoordinator {
      */
     public void onSaved(SnapshotId snapshot, long durableSlot, LogIndex index) {
         if (policy.onSaved(snapshot, durableSlot, nowMillis) && log.trim(allowedFloor(index), index)) {
-            core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
+            parts.core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
         }
     }
 
@@ -318,7 +309,7 @@ public final class SnapshotCoordinator {
 
     private void trim() {
         if (log.trim(allowedFloor(log.sampled()))) {
-            core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
+            parts.core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
         }
     }
 
@@ -334,7 +325,7 @@ public final class SnapshotCoordinator {
 
     /** Resumes the write when a restart with a snapshot of the slot would keep the log, or cancels it. */
     public void awaitMark(long slot) {
-        mark.await(slot, ports::resumeWrite, () -> ports.cancelWrite(ForcedMark.TIMEOUT_REASON));
+        parts.mark.await(slot, ports::resumeWrite, () -> ports.cancelWrite(ForcedMark.TIMEOUT_REASON));
     }
 
     /** Records an attempt that produced no snapshot. The log is kept until the next one is due. */
@@ -381,7 +372,7 @@ public final class SnapshotCoordinator {
         if (founding != null && memberTable != null && slot >= 1 && slot <= feed.applied()) {
             piece = Objects.requireNonNullElse(ports.readWitnessPiece(founding, slot, memberTable, request), piece);
         }
-        outbox.send(from, piece);
+        parts.outbox.send(from, piece);
     }
 
     public void onOrder(NodeId from, SnapshotOrder order) {
@@ -404,7 +395,7 @@ public final class SnapshotCoordinator {
                 retainServed();
                 policy.onSnapshotUsed(nowMillis);
             }
-            outbox.send(answer.to(), answer.piece());
+            parts.outbox.send(answer.to(), answer.piece());
         }
     }
 
@@ -426,7 +417,7 @@ public final class SnapshotCoordinator {
 
     private void ask(NodeId node, Message request) {
         if (policy.mayFetchFrom(node)) {
-            outbox.send(node, request);
+            parts.outbox.send(node, request);
         }
     }
 
@@ -462,8 +453,8 @@ public final class SnapshotCoordinator {
             feed.resume();
             return;
         }
-        if (session.showsAnotherProcess(report)) {
-            core.stopAsCopy(session.reasonToStopAsCopy());
+        if (parts.session.showsAnotherProcess(report)) {
+            parts.core.stopAsCopy(parts.session.reasonToStopAsCopy());
             return;
         }
         onInstalled.accept(report);
@@ -471,7 +462,7 @@ public final class SnapshotCoordinator {
         trimmedPeers.onInstalled(report.restored().slot());
         log.onSnapshotReceived(report.restored().slot());
         policy.onRestored(report.restored());
-        session.onSnapshotInstalled(report.ownNextSequence(), report.ownResults(), nowMillis);
+        parts.session.onSnapshotInstalled(report.ownNextSequence(), report.ownResults(), nowMillis);
         if (report.restored().slot() >= log.floor()) {
             reportInstalled(report.restored(), false);
         }
@@ -483,7 +474,7 @@ public final class SnapshotCoordinator {
         }
         MembershipHistory history =
                 point.members() == null ? null : point.members().history();
-        core.stepAndDrain(new Event.SnapshotInstalled(point.slot(), point.agreedTimeMillis(), history, keepsLog));
+        parts.core.stepAndDrain(new Event.SnapshotInstalled(point.slot(), point.agreedTimeMillis(), history, keepsLog));
     }
 
     // ---- status ---------------------------------------------------------------------------------------------

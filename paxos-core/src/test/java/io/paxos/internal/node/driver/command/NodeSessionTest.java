@@ -395,14 +395,14 @@ class NodeSessionTest {
         List<CommandOutcome> outcomes = new ArrayList<>();
         for (int i = 0; i < commands; i++) {
             assertTrue(limiter.tryReserve(1));
-            session.submit(new SubmittedCommand(new byte[1], 30_000, outcomes::add), nowMillis);
+            session.submit(new SubmittedCommand(new byte[1], 30_000, 0, outcomes::add), nowMillis);
         }
         return outcomes;
     }
 
     private void submitBytes(int length) {
         assertTrue(limiter.tryReserve(length));
-        session.submit(new SubmittedCommand(new byte[length], 30_000, outcome -> {}), nowMillis);
+        session.submit(new SubmittedCommand(new byte[length], 30_000, 0, outcome -> {}), nowMillis);
     }
 
     private List<Command> handOn() {

@@ -33,7 +33,7 @@ class ResendOrderTest {
                 new SessionId(1, 11), 3, 77, 1_000, new SubmissionLimiter(9, 9_000), new RetryBackoff(100, 800, 42));
         session.onLeaderChanged(true);
         for (int i = 0; i < 3; i++) {
-            session.submit(new SubmittedCommand(new byte[800], 30_000, outcome -> {}), 0);
+            session.submit(new SubmittedCommand(new byte[800], 30_000, 0, outcome -> {}), 0);
         }
         assertEquals(List.of(1L, 3L, 4L), firstSequences(session, 0));
         return session;
