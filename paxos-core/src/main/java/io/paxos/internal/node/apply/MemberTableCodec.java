@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.node.apply.MemberTable.ChosenMembership;
 import io.paxos.model.CorruptValueException;
 import io.paxos.model.MembershipCodec;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
-import java.io.ByteArrayOutputStream;
 import java.io.DataOutput;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -71,26 +70,17 @@ public final class MemberTableCodec {
     }
 
     static void write(MemberTable table, DataOutput section) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(bytes);
-        byte[] history = table.history().encode();
-        out.writeInt(history.length);
-        out.write(history);
-        out.writeShort(table.versions().size());
+        FieldBuffer out = FieldBuffer.empty().putBytes(table.history().encode());
+        out.putShort(table.versions().size());
         for (ChosenMembership version : table.versions()) {
-            ByteBuffer membership = ByteBuffer.allocate(MembershipCodec.encodedLength(version.membership()));
-            MembershipCodec.encode(version.membership(), membership);
-            out.writeLong(version.chosenSlot());
-            out.writeLong(version.firstSlot());
-            out.write(membership.array());
+            out.putLong(version.chosenSlot()).putLong(version.firstSlot()).putMembership(version.membership());
         }
-        out.writeShort(table.addresses().size());
-        for (Map.Entry<NodeId, NodeAddress> entry : table.addresses().entrySet()) {
-            out.write(encodeAddress(entry.getKey(), entry.getValue()));
-        }
+        out.putShort(table.addresses().size());
+        table.addresses().forEach((node, address) -> out.putRaw(encodeAddress(node, address)));
+        byte[] bytes = out.toArray();
         section.writeInt(MARKER);
-        section.writeInt(bytes.size());
-        section.write(bytes.toByteArray());
+        section.writeInt(bytes.length);
+        section.write(bytes);
     }
 
     /**

@@ -4,6 +4,7 @@ package io.paxos.internal.node.work;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.event.EventManifest;
 import io.paxos.internal.node.event.EventManifest.EventFile;
@@ -36,10 +37,7 @@ public final class LogFileFormat {
     /** Like {@link #VERSION_WITH_EVENTS}, and each note has a commit time. */
     private static final short VERSION_WITH_TIMES = 3;
 
-    private static final int EVENT_FILE_BYTES = 3 * 8;
     private static final int HEADER_BYTES = 8 + 2;
-    private static final int NOTE_BYTES = 8 + 4 + 4 + 8;
-    private static final int SAMPLE_BYTES = 3 * 8;
 
     private LogFileFormat() {}
 
@@ -51,18 +49,8 @@ public final class LogFileFormat {
         List<LogIndex.Note> notes = index.notes();
         boolean hasTimes = hasCommitTimes(notes);
         boolean hasEvents = hasTimes || !stored.events.equals(EventManifest.EMPTY);
-        int noteBytes = NOTE_BYTES + (hasTimes ? Long.BYTES : 0);
-        int length = 16 + 8 + 4 + notes.size() * noteBytes + 4 + index.samples().size() * SAMPLE_BYTES;
-        ByteBuffer out = hasEvents
-                ? begin(
-                        INDEX_MAGIC,
-                        hasTimes ? VERSION_WITH_TIMES : VERSION_WITH_EVENTS,
-                        length + 8 + 4 + stored.events.files().size() * EVENT_FILE_BYTES)
-                : begin(INDEX_MAGIC, VERSION, length);
-        out.putLong(founding.high())
-                .putLong(founding.low())
-                .putLong(index.start())
-                .putInt(notes.size());
+        FieldBuffer out = begin(INDEX_MAGIC, hasTimes ? VERSION_WITH_TIMES : hasEvents ? VERSION_WITH_EVENTS : VERSION);
+        out.putFounding(founding).putLong(index.start()).putInt(notes.size());
         for (LogIndex.Note note : notes) {
             out.putLong(note.slot()).putInt(note.firstSkipped()).putInt(note.skippedCount());
             out.putLong(note.agreedTimeMillis());
@@ -146,13 +134,9 @@ public final class LogFileFormat {
     }
 
     public static ByteBuffer encodeHolds(SortedMap<HoldName, Long> holds) {
-        int length = 2;
-        for (HoldName name : holds.keySet()) {
-            length += 1 + name.text().length() + 8;
-        }
-        ByteBuffer out = begin(HOLDS_MAGIC, VERSION, length).putShort((short) holds.size());
-        holds.forEach((name, slot) -> out.put((byte) name.text().length())
-                .put(name.text().getBytes(StandardCharsets.US_ASCII))
+        FieldBuffer out = begin(HOLDS_MAGIC, VERSION).putShort(holds.size());
+        holds.forEach((name, slot) -> out.putByte(name.text().length())
+                .putRaw(name.text().getBytes(StandardCharsets.US_ASCII))
                 .putLong(slot));
         return finish(out);
     }
@@ -175,12 +159,14 @@ public final class LogFileFormat {
         return holds;
     }
 
-    private static ByteBuffer begin(byte[] magic, short version, int bodyBytes) {
-        return ByteBuffer.allocate(HEADER_BYTES + bodyBytes + 4).put(magic).putShort(version);
+    private static FieldBuffer begin(byte[] magic, short version) {
+        return FieldBuffer.empty().putRaw(magic).putShort(version);
     }
 
-    private static ByteBuffer finish(ByteBuffer out) {
-        return out.putInt(Crc32c.of(out, 0, out.position())).flip();
+    private static ByteBuffer finish(FieldBuffer out) {
+        ByteBuffer content = ByteBuffer.wrap(out.toArray());
+        return ByteBuffer.wrap(
+                out.putInt(Crc32c.of(content, 0, content.limit())).toArray());
     }
 
     /** Checks the header and the checksum, and returns the bytes between them. */

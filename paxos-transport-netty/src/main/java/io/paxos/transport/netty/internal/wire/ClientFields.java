@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.wire;
 
-import io.paxos.ReadLevel;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Batch;
@@ -24,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,8 +176,11 @@ public final class ClientFields {
                         requirePositive("due", in.getLong()),
                         requireNotNegative("agreed time", in.getLong()));
             case DETACH -> new ClientMessage.Detach(readSession(in));
-            case SUBMIT -> new ClientMessage.Submit(readCommands(in));
-            case RESULTS -> new ClientMessage.Results(readSession(in), readResults(in));
+            case SUBMIT ->
+                new ClientMessage.Submit(readList("commands", in, 1, Command.OVERHEAD_BYTES, Batch::decodeCommand));
+            case RESULTS ->
+                new ClientMessage.Results(
+                        readSession(in), readList("results", in, 1, RESULT_OVERHEAD_BYTES, ClientFields::readResult));
             case GAP -> new ClientMessage.Gap(readSession(in), requirePositive("due", in.getLong()));
             case REFUSED ->
                 new ClientMessage.Refused(readSession(in), requirePositive("first", in.getLong()), refusalOf(in.get()));
@@ -185,8 +188,10 @@ public final class ClientFields {
             case REJECTED ->
                 new ClientMessage.Rejected(
                         readSession(in), requirePositive("sequence", in.getLong()), readFlag(in), readText(in));
-            case READS -> new ClientMessage.Reads(readReads(in));
-            case ANSWERS -> new ClientMessage.Answers(readAnswers(in));
+            case READS ->
+                new ClientMessage.Reads(readList("reads", in, 1, READ_OVERHEAD_BYTES, ClientFields::readRequest));
+            case ANSWERS ->
+                new ClientMessage.Answers(readList("answers", in, 1, ANSWER_OVERHEAD_BYTES, ClientFields::readAnswer));
             case LEADER -> new ClientMessage.Leader(readHint(in));
             case SUBSCRIBE -> new ClientMessage.Subscribe(in.getLong(), readBytes(in));
             case UNSUBSCRIBE -> new ClientMessage.Unsubscribe(in.getLong());
@@ -233,69 +238,49 @@ public final class ClientFields {
         return new ClientMessage.LoggedIn(RIGHTS.get(code - 1));
     }
 
-    private static List<Command> readCommands(ByteBuffer in) {
-        int count = readCount("commands", in, 1, Command.OVERHEAD_BYTES);
-        List<Command> commands = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            commands.add(Batch.decodeCommand(in));
+    private static SessionResult readResult(ByteBuffer in) {
+        long sequence = requirePositive("sequence", in.getLong());
+        SessionResult.Status status = SessionResult.Status.ofCode(in.get());
+        Position position = readPosition(in);
+        if (status == SessionResult.Status.APPLIED && position == null) {
+            throw new MalformedFrameException("result: " + sequence + " is applied, but has no position");
         }
-        return commands;
+        byte[] bytes = readBytes(in);
+        if (status == SessionResult.Status.KEY_MOVED) {
+            var unused = GroupRange.decode(bytes);
+        }
+        return new SessionResult(sequence, status, position, bytes);
     }
 
-    private static List<SessionResult> readResults(ByteBuffer in) {
-        int count = readCount("results", in, 1, RESULT_OVERHEAD_BYTES);
-        List<SessionResult> results = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            long sequence = requirePositive("sequence", in.getLong());
-            SessionResult.Status status = SessionResult.Status.ofCode(in.get());
-            Position position = readPosition(in);
-            if (status == SessionResult.Status.APPLIED && position == null) {
-                throw new MalformedFrameException("result: " + sequence + " is applied, but has no position");
-            }
-            byte[] bytes = readBytes(in);
-            if (status == SessionResult.Status.KEY_MOVED) {
-                var unused = GroupRange.decode(bytes);
-            }
-            results.add(new SessionResult(sequence, status, position, bytes));
-        }
-        return results;
+    private static ReadRequest readRequest(ByteBuffer in) {
+        return new ReadRequest(
+                in.getLong(), ReadLevelCodec.read(in), requirePositive("timeout", in.getInt()), readBytes(in));
     }
 
-    private static List<ReadRequest> readReads(ByteBuffer in) {
-        int count = readCount("reads", in, 1, READ_OVERHEAD_BYTES);
-        List<ReadRequest> reads = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            long id = in.getLong();
-            ReadLevel level = ReadLevelCodec.read(in);
-            reads.add(new ReadRequest(id, level, requirePositive("timeout", in.getInt()), readBytes(in)));
+    private static ReadAnswer readAnswer(ByteBuffer in) {
+        long id = in.getLong();
+        ReadStatus status = ofCode(READ_STATUSES, in.get());
+        long slot = requireNotNegative("slot", in.getLong());
+        long ageMillis = in.getLong();
+        if (ageMillis < -1) {
+            throw new MalformedFrameException("answer age: " + ageMillis + " ms is below -1");
         }
-        return reads;
+        return new ReadAnswer(id, status, slot, ageMillis, readBytes(in));
     }
 
-    private static List<ReadAnswer> readAnswers(ByteBuffer in) {
-        int count = readCount("answers", in, 1, ANSWER_OVERHEAD_BYTES);
-        List<ReadAnswer> answers = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            long id = in.getLong();
-            ReadStatus status = ofCode(READ_STATUSES, in.get());
-            long slot = requireNotNegative("slot", in.getLong());
-            long ageMillis = in.getLong();
-            if (ageMillis < -1) {
-                throw new MalformedFrameException("answer age: " + ageMillis + " ms is below -1");
-            }
-            answers.add(new ReadAnswer(id, status, slot, ageMillis, readBytes(in)));
-        }
-        return answers;
-    }
-
-    /** Reads the length of a list, and checks that the remaining bytes can hold that many elements. */
-    static int readCount(String listName, ByteBuffer in, int countMin, int elementBytesMin) {
+    /** Reads a list. It first checks that the remaining bytes can hold the stated number of elements. */
+    static <T> List<T> readList(
+            String listName, ByteBuffer in, int countMin, int elementBytesMin, Function<ByteBuffer, T> element) {
         int count = in.getInt();
         if (count < countMin || (long) count * elementBytesMin > in.remaining()) {
             throw new MalformedFrameException(
                     "count of " + listName + ": " + count + " with " + in.remaining() + " bytes remaining");
         }
-        return count;
+        List<T> list = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            list.add(element.apply(in));
+        }
+        return list;
     }
 
     static byte[] readBytes(ByteBuffer in) {

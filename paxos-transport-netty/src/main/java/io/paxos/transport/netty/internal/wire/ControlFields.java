@@ -3,7 +3,6 @@ package io.paxos.transport.netty.internal.wire;
 
 import io.paxos.LogOrigin;
 import io.paxos.internal.base.FieldBuffer;
-import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
@@ -30,7 +29,7 @@ final class ControlFields {
         } else if (message instanceof ClientMessage.Welcome welcome) {
             out.putShort(welcome.version());
             putText(welcome.cluster());
-            putNode(welcome.node());
+            out.putNode(welcome.node());
             out.putInt(welcome.frameBytesMax()).putInt(welcome.commandsMax()).putInt(welcome.bytesMax());
             out.putInt(welcome.readsMax()).putInt(welcome.commandBytesMax());
             out.putLong(welcome.agreedTimeMillis());
@@ -114,7 +113,7 @@ final class ControlFields {
             out.putFounding(join.founding());
         } else if (message instanceof ClientMessage.Joined joined) {
             out.putFounding(joined.founding()).putInt(joined.readsMax()).putInt(joined.commandBytesMax());
-            putNode(joined.leader());
+            out.putNode(joined.leader());
         } else if (message instanceof ClientMessage.NotHosted notHosted) {
             out.putFounding(notHosted.founding());
         } else {
@@ -138,17 +137,13 @@ final class ControlFields {
             out.putInt(group.number());
         }
         out.putFounding(group.founding()).putShort(group.firstHashSlot()).putShort(group.hashSlotCount());
-        out.putList(group.voters(), this::putNode).putList(group.learners(), this::putNode);
+        out.putList(group.voters(), out::putNode).putList(group.learners(), out::putNode);
     }
 
     private void putHint(LeaderHint hint) {
-        putNode(hint.node());
+        out.putNode(hint.node());
         putText(hint.host());
         out.putShort(hint.port());
-    }
-
-    private void putNode(NodeId node) {
-        out.putInt(node.number());
     }
 
     private void putText(String text) {

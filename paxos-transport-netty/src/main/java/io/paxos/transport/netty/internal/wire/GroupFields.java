@@ -14,9 +14,7 @@ import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Routes;
 import io.paxos.transport.netty.internal.wire.ClientMessage.RoutesWanted;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the bodies of the messages about groups. */
@@ -41,8 +39,8 @@ final class GroupFields {
         return new Routes(
                 ClientFields.requireNotNegative("revision", in.getLong()),
                 in.getLong(),
-                readList("hosts", in, HOST_BYTES_MIN, GroupFields::readHost),
-                readList("groups", in, GROUP_BYTES_MIN, GroupFields::readGroupRoute));
+                ClientFields.readList("hosts", in, 0, HOST_BYTES_MIN, GroupFields::readHost),
+                ClientFields.readList("groups", in, 0, GROUP_BYTES_MIN, GroupFields::readGroupRoute));
     }
 
     private static HostRoute readHost(ByteBuffer in) {
@@ -75,7 +73,7 @@ final class GroupFields {
     }
 
     static List<NodeId> readNodes(String name, ByteBuffer in) {
-        return readList(name, in, 4, bytes -> new NodeId(bytes.getInt()));
+        return ClientFields.readList(name, in, 0, 4, bytes -> new NodeId(bytes.getInt()));
     }
 
     static Joined readJoined(ByteBuffer in) {
@@ -95,16 +93,5 @@ final class GroupFields {
 
     static FoundingId readId(ByteBuffer in) {
         return new FoundingId(in.getLong(), in.getLong());
-    }
-
-    /** Reads a list that may be empty. */
-    private static <T> List<T> readList(
-            String name, ByteBuffer in, int elementBytesMin, Function<ByteBuffer, T> element) {
-        int count = ClientFields.readCount(name, in, 0, elementBytesMin);
-        List<T> list = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            list.add(element.apply(in));
-        }
-        return list;
     }
 }

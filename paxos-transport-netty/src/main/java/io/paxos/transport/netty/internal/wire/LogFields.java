@@ -13,7 +13,6 @@ import io.paxos.transport.netty.internal.wire.ClientMessage.LogStatus;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Page;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes pages, and decodes the bodies of all messages about the log, for {@link ClientFields}. */
@@ -112,18 +111,9 @@ public final class LogFields {
                 requirePosition(in),
                 ClientFields.requireNotNegative("applied slot", in.getLong()),
                 ClientFields.readText(in),
-                readEntries(in),
+                ClientFields.readList("entries", in, 0, ENTRY_OVERHEAD_BYTES, LogFields::readEntry),
                 GroupFields.readId(in),
                 GroupFields.readNodes("members", in));
-    }
-
-    private static List<Entry> readEntries(ByteBuffer in) {
-        int count = ClientFields.readCount("entries", in, 0, ENTRY_OVERHEAD_BYTES);
-        List<Entry> entries = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            entries.add(readEntry(in));
-        }
-        return entries;
     }
 
     private static Entry readEntry(ByteBuffer in) {
