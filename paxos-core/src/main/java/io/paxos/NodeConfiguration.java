@@ -73,9 +73,7 @@ public final class NodeConfiguration {
         FoundingPlan plan = new FoundingPlan(voters, builder.learners, quorums, builder.alpha);
         Path directory = requirePresent("directory", builder.directory);
         String pathProblem = PathCheck.problemOf(directory);
-        if (pathProblem != null) {
-            throw new IllegalArgumentException("directory: " + pathProblem);
-        }
+        checkArgument(pathProblem == null, "directory: " + pathProblem);
         Transport transport = requirePresent("transport", builder.transport);
         String obstacle = new MemberChecks(node, plan, transport).firstStartObstacle(join, builder.rejoin);
         if (obstacle != null && DirectoryProbes.isUnformatted(directory)) { // start() checks any other

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.session;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.model.Command;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -118,9 +120,7 @@ final class SessionCodec {
             throw new IOException("session table: level " + level + " is unknown to this version");
         }
         int count = level == 1 ? countOrNegatedLevel : in.readInt();
-        if (count < 0) {
-            throw new IOException("session table: " + count + " sessions");
-        }
+        checkIo(count >= 0, "session table: " + count + " sessions");
         for (int i = 0; i < count; i++) {
             Session session = new Session(new SessionId(in.readLong(), in.readLong()));
             session.boot = in.readLong();

@@ -58,9 +58,7 @@ public record ProtocolComparison(
             quorums.requireFits(regions.nodes());
         }
         AllowedRange.require("clients", clients, 1, CLIENTS_MAX);
-        if (!(ratePerSecond >= 0)) {
-            throw new IllegalArgumentException("rate: " + ratePerSecond + " must be at least 0");
-        }
+        checkArgument(ratePerSecond >= 0, "rate: " + ratePerSecond + " must be at least 0");
         checkArgument(options.safetyMillis() != 0, "duration: a comparison needs at least 1ms");
         // A client that never pauses completes about one command per millisecond at best.
         double commandsPerMilli = ratePerSecond > 0 ? ratePerSecond / 1_000 : clients;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.ClusterId;
 import io.paxos.model.MemberId;
 
@@ -15,8 +17,7 @@ import io.paxos.model.MemberId;
 public record Introduction(ClusterId cluster, MemberId self, long boot) {
 
     public Introduction {
-        if (self.isNone() || boot < 1) {
-            throw new IllegalArgumentException("introduction: self " + self + " or boot " + boot + " is out of range");
-        }
+        checkArgument(
+                !self.isNone() && boot >= 1, "introduction: self " + self + " or boot " + boot + " is out of range");
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.typed;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.HistoricStateMachine;
 import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
@@ -173,9 +176,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
      *     reports an older release
      */
     public ValueMachine<S, C, R, Q, A> withRelease(int number, ToIntFunction<? super C> ofCommand) {
-        if (number < 1) {
-            throw new IllegalArgumentException("release: " + number + " is below 1");
-        }
+        checkArgument(number >= 1, "release: " + number + " is below 1");
         return new ValueMachine<>(
                 definition,
                 queries,
@@ -343,9 +344,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     public void restore(DataInput in) throws IOException {
         byte version = in.readByte();
         int length = version == SNAPSHOT_VERSION ? in.readInt() : -1;
-        if (length < 0) {
-            throw new IOException("the snapshot was not written by a ValueMachine of format " + SNAPSHOT_VERSION);
-        }
+        checkIo(length >= 0, "the snapshot was not written by a ValueMachine of format " + SNAPSHOT_VERSION);
         state = decodeState(readBytes(in, length));
     }
 

@@ -87,7 +87,7 @@ final class SnapshotMutants {
                                 "map.put(in.readInt(), in.readLong());",
                                 "map.putIfAbsent(in.readInt(), in.readLong());"),
                 Mutant.of("half-restored", "R4", "a restore succeeds although it leaves bytes unread")
-                        .in("SnapshotFiles", "if (left > 0) {", "if (left < 0) {")
+                        .in("SnapshotFiles", "left <= 0,", "left >= 0,")
                         .caughtBy(
                                 "SnapshotFilesTest#restoreFailsIfTheStateMachineLeavesBytesUnread",
                                 "the supplied state machines read all they wrote"),
@@ -102,7 +102,7 @@ final class SnapshotMutants {
                                 "PreparedRestoreTest#cancellationDropsACompleteState",
                                 "a read must fall between the last piece and the installation"),
                 Mutant.of("half-prepared", "R4", "a prepared state is installed although it leaves bytes unread")
-                        .in("PreparedRestore", "if (unreadBytes != 0) {", "if (unreadBytes < 0) {")
+                        .in("PreparedRestore", "unreadBytes == 0,", "unreadBytes >= 0,")
                         .caughtBy(
                                 "PreparedRestoreTest#stateThatLeavesBytesUnreadIsNotInstalled",
                                 "the supplied state machines read all they wrote"),

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.Backup;
 import io.paxos.RestoreOption;
 import io.paxos.RestoreReport;
@@ -119,12 +121,11 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
     }
 
     private void requireOneLog() throws IOException {
-        if (BackupCollection.isIn(source) || HostFiles.of(source).isPresent()) {
-            throw new IOException(
-                    source + " holds groups. Restore one with 'group restore N --from DIR'. For all of them,"
-                            + " start a new cluster with --groups and --restoring,"
-                            + " and run 'group restore all --from DIR'");
-        }
+        checkIo(
+                !BackupCollection.isIn(source) && HostFiles.of(source).isEmpty(),
+                source + " holds groups. Restore one with 'group restore N --from DIR'. For all of them,"
+                        + " start a new cluster with --groups and --restoring,"
+                        + " and run 'group restore all --from DIR'");
     }
 
     /** Reads only the header or the identity. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
+import static io.paxos.internal.base.Checks.checkState;
+
 import io.paxos.NodeConfiguration;
 import io.paxos.NodeListener;
 import io.paxos.StateMachine;
@@ -66,9 +68,7 @@ public record CheckedConfiguration(
 
     /** Throws for a witness, whose empty tables would give wrong answers about sessions and entries. */
     void requireState() {
-        if (isWitness()) {
-            throw new IllegalStateException(NodeOutcomes.WITNESS.detail());
-        }
+        checkState(!isWitness(), NodeOutcomes.WITNESS.detail());
     }
 
     CommitClock newCommitClock() {

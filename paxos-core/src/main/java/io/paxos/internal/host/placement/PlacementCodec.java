@@ -255,9 +255,7 @@ public final class PlacementCodec {
         try {
             FieldBuffer in = FieldBuffer.wrap(bytes);
             int level = in.getByte();
-            if (level != LEVEL && level != LEVEL_2) {
-                throw new IllegalArgumentException("format level " + level + " is unknown to this release");
-            }
+            checkArgument(level == LEVEL || level == LEVEL_2, "format level " + level + " is unknown to this release");
             T result = body.apply(in, level == LEVEL_2);
             in.requireEnd();
             return result;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,9 +62,7 @@ public final class LogIndex {
      * @param samples at least one, in the order of the log
      */
     public static LogIndex of(long start, List<Note> notes, List<Sample> samples) {
-        if (samples.isEmpty()) {
-            throw new IllegalArgumentException("log index: no sample");
-        }
+        checkArgument(!samples.isEmpty(), "log index: no sample");
         return new LogIndex(start, notes.toArray(new Note[0]), notes.size(), List.copyOf(samples));
     }
 

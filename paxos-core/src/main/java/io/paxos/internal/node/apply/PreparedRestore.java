@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.model.SnapshotId;
 import io.paxos.snapshot.GrowingSnapshot;
 import io.paxos.snapshot.SnapshotMeta;
@@ -101,9 +103,7 @@ public final class PreparedRestore implements Runnable {
             return null;
         }
         long unreadBytes = reader.readToEnd();
-        if (unreadBytes != 0) {
-            throw new IOException("the state machine's prepareRestore left " + unreadBytes + " bytes unread");
-        }
+        checkIo(unreadBytes == 0, "the state machine's prepareRestore left " + unreadBytes + " bytes unread");
         return new ReadyState(reader, replace);
     }
 

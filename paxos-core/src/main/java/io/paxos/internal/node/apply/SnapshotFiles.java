@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.message.Skip;
 import io.paxos.model.Founding;
@@ -199,9 +201,7 @@ public final class SnapshotFiles {
     }
 
     public static void requireFullyRead(SnapshotId id, long left) throws IOException {
-        if (left > 0) {
-            throw new IOException("the state machine's restore left " + left + " bytes of snapshot " + id + " unread");
-        }
+        checkIo(left <= 0, "the state machine's restore left " + left + " bytes of snapshot " + id + " unread");
     }
 
     /** Starts or resumes receiving a snapshot, and ends any other transfer. Returns the number of stored bytes. */

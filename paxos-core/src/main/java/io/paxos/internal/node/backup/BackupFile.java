@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
+import static io.paxos.internal.base.Checks.checkIo;
+
 import io.paxos.model.ClusterId;
 import io.paxos.model.GroupName;
 import io.paxos.model.HashSlotRange;
@@ -88,9 +90,7 @@ public final class BackupFile {
         }
         try (InputStream in = Files.newInputStream(file)) {
             String kind = otherKindOf(in.readNBytes(START_BYTES));
-            if (kind != null) {
-                throw new IOException(backup + " is not a backup: " + kind);
-            }
+            checkIo(kind == null, backup + " is not a backup: " + kind);
         }
         SnapshotSource source = openUnchecked(file.toRealPath());
         if (source.meta().chain() == SnapshotMeta.WITNESS_CHAIN) {

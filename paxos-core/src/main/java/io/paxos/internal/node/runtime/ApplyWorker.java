@@ -8,7 +8,6 @@ import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.InstallResult;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.runtime.report.LatencyTracker;
-import io.paxos.internal.node.runtime.report.NodeClock;
 import io.paxos.internal.node.runtime.report.NodeInstruments;
 import io.paxos.internal.node.runtime.report.StallDetector;
 import io.paxos.internal.node.runtime.report.Watchers;
@@ -65,7 +64,6 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
     private final LogApplier logApplier;
     private final TaskApplier applier;
     private final StopSignal stop;
-    private final NodeClock clock;
     private final NodeInstruments instruments;
     private final StallDetector stalls;
 
@@ -97,7 +95,6 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
         this.appliesQuickly = appliesQuickly;
         this.stop = stop;
         this.instruments = instruments;
-        this.clock = instruments.clock();
         this.stalls = instruments.stalls();
         publishProgress();
     }
@@ -267,7 +264,7 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
         stalls.endWork();
         NodeThreads.clearInterrupt();
         if (recordsLatency) {
-            recordDuration(clock.nowNanos() - slotsStartNanos);
+            recordDuration(instruments.clock().nowNanos() - slotsStartNanos);
         }
         instruments.onApplied(slotsStartNanos, logApplier.appliedCommands());
         publishProgress();

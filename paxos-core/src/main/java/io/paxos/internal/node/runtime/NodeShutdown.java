@@ -199,18 +199,8 @@ final class NodeShutdown {
      * set.
      */
     void awaitCompletion() {
-        boolean interrupted = false;
         long deadline = System.nanoTime() + 2 * JOIN_TIMEOUT_NANOS;
-        while (true) {
-            try {
-                boolean unused = stop.endedLatch().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-                break;
-            } catch (InterruptedException deferred) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        boolean unused = NodeThreads.awaitUninterruptibly(
+                () -> stop.endedLatch().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.base.ThrowingSupplier;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -8,7 +9,6 @@ import java.util.Objects;
 
 /** Runs the tasks of one node, each on its own thread or on the threads of a host. */
 public final class NodeThreads {
-
 
     /** The tasks of a node. The package documentation describes them. */
     public enum ThreadRole {
@@ -61,11 +61,16 @@ public final class NodeThreads {
 
     /** Returns whether the task has ended by the deadline. An interrupt does not end the wait, and stays set. */
     boolean awaitEnd(ThreadRole role, long deadlineNanos) {
+        return awaitUninterruptibly(() -> get(role).awaitEnd(Math.max(0, deadlineNanos - System.nanoTime())));
+    }
+
+    /** Repeats a wait after each interrupt, and restores the interrupt at the end. */
+    static boolean awaitUninterruptibly(ThrowingSupplier<Boolean, InterruptedException> wait) {
         boolean interrupted = false;
         try {
             while (true) {
                 try {
-                    return get(role).awaitEnd(Math.max(0, deadlineNanos - System.nanoTime()));
+                    return wait.get();
                 } catch (InterruptedException remembered) {
                     interrupted = true;
                 }

@@ -2,6 +2,7 @@
 package io.paxos.examples.bench.report;
 
 import static io.paxos.examples.bench.report.Figure.plain;
+import static io.paxos.internal.base.Checks.checkArgument;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +21,7 @@ public record Axis(double min, double max, boolean isLog) {
     private static final double MINOR_TICKS_RATIO_MAX = 150;
 
     public Axis {
-        if (!(min < max) || (isLog && min <= 0)) {
-            throw new IllegalArgumentException("axis from " + min + " to " + max);
-        }
+        checkArgument(min < max && (!isLog || min > 0), "axis from " + min + " to " + max);
     }
 
     /** Returns an axis that covers all values. A linear axis begins at 0. */

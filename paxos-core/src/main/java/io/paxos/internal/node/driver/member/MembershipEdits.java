@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
@@ -57,9 +59,7 @@ public record MembershipEdits(
     }
 
     public MembershipEdits {
-        if (baseVersion < 1) {
-            throw new IllegalArgumentException("base version: " + baseVersion + " is below 1");
-        }
+        checkArgument(baseVersion >= 1, "base version: " + baseVersion + " is below 1");
         edits = List.copyOf(edits);
         directories = List.copyOf(directories);
     }
