@@ -142,7 +142,7 @@ class AdmissionOnHostsTest {
                     1,
                     2,
                     0,
-                    ExchangeCodec.encode(new Submission(parts)));
+                    ExchangeCodec.encode(new Submission(parts, null, false)));
             cluster.await(
                     "the refusal of a client's transaction",
                     () -> coordinator.validateTransaction(ofClient).equals(Optional.of(NEEDS_RELEASE + "[n2, n3]")));

@@ -56,7 +56,6 @@ public final class NodeClientGateway implements ClientGateway {
     private final CheckedConfiguration configuration;
     private final ClientSessions sessions;
     private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
-    private final CommandValidator validator;
     private final Exchange exchange;
     private final List<EndpointStatus> endpoints = new CopyOnWriteArrayList<>();
 
@@ -70,7 +69,6 @@ public final class NodeClientGateway implements ClientGateway {
         this.node = node;
         this.configuration = node.configuration();
         this.sessions = node.runtime().clients();
-        this.validator = node.validator;
         this.exchange = node.rules().exchange();
     }
 
@@ -143,7 +141,7 @@ public final class NodeClientGateway implements ClientGateway {
     private @Nullable Command checkAndMark(Command command) {
         return switch (CommandRules.of(command.kind()).content()) {
             case NOTHING -> command;
-            case ONE_COMMAND -> passes(validator.check(command.payload())) ? command : null;
+            case ONE_COMMAND -> passes(node.validator.check(command.payload())) ? command : null;
             case CARRIED_COMMANDS -> {
                 List<Submission> decoded = new ArrayList<>(1);
                 Objection objection = objectionToTransaction(command, decoded::add);
@@ -173,7 +171,7 @@ public final class NodeClientGateway implements ClientGateway {
 
     @Override
     public Optional<String> validate(byte[] command) {
-        return reasonOf(validator.check(command).objection());
+        return reasonOf(node.validator.check(command).objection());
     }
 
     @Override
@@ -197,7 +195,7 @@ public final class NodeClientGateway implements ClientGateway {
             return Objection.invalid("the cluster has not enabled transactions yet");
         }
         var rules = new ExchangeValidator(
-                command -> validator.check(command).objection(), exchange.isTransactional(), commandBytesMax());
+                command -> node.validator.check(command).objection(), exchange.isTransactional(), commandBytesMax());
         return rules.objectionTo(transaction, decoded -> {
             if (!(decoded instanceof Submission submission)) {
                 return null;
@@ -214,7 +212,7 @@ public final class NodeClientGateway implements ClientGateway {
 
     @Override
     public List<byte[]> keys(byte[] command) {
-        return validator.keysOf(command);
+        return node.validator.keysOf(command);
     }
 
     private static void requireClient(SessionId session, long boot) {
@@ -263,12 +261,12 @@ public final class NodeClientGateway implements ClientGateway {
 
     @Override
     public int sessionCount() {
-        return sessions.sessionCount();
+        return node.runtime().applyWorker().sessionCount();
     }
 
     @Override
     public SessionCensus sessionCensus() {
-        return sessions.sessionCensus();
+        return node.runtime().applyWorker().sessionCensus();
     }
 
     @Override
@@ -278,7 +276,7 @@ public final class NodeClientGateway implements ClientGateway {
 
     @Override
     public Optional<Runnable> watchApplied(LongConsumer watcher) {
-        return Optional.of(sessions.watchApplied(watcher));
+        return Optional.of(node.runtime().applyWorker().watchApplied(watcher));
     }
 
     @Override

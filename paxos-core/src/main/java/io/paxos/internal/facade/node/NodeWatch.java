@@ -65,7 +65,7 @@ public final class NodeWatch extends WatchDelivery<ReadResult<byte[]>> implement
         }
         knowsLeader = !runtime.status().replica().leader().isNone();
         cleanups.add(capacity::release);
-        cleanups.add(runtime.clients().watchApplied(slot -> onApplied()));
+        cleanups.add(runtime.applyWorker().watchApplied(slot -> onApplied()));
         cleanups.add(runtime.observeStatus(this));
         if (isClosed()) { // The node has stopped meanwhile.
             onClose();

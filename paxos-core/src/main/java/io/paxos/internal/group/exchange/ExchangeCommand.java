@@ -85,10 +85,6 @@ public sealed interface ExchangeCommand {
             }
         }
 
-        public Submission(List<Part> parts) {
-            this(parts, null, false);
-        }
-
         /** Two parts always lock one after another. More do so only after a conflict, because it takes more slots. */
         boolean locksInOrder(int partsMax) {
             return parts.size() <= (seniority == null ? 2 : Math.max(2, partsMax))

@@ -144,7 +144,7 @@ public final class Driver {
         this.load = new LoadTracker(recovered, restored, options.timing().electionTimeoutMaxMillis());
         LongSupplier lowestLostSlot = () -> replica.status().unknownSlot();
         this.log = new RetainedLog(recovered, options.retention(), ports, workers, parts.mark, feed, lowestLostSlot);
-        this.logReads = new LogReads(parts.self.node(), log, feed, workers, clock, options.limits());
+        this.logReads = new LogReads(parts, log, options.limits());
         this.snapshots =
                 new SnapshotCoordinator(parts, recovered, restored, options, log, this::onSnapshotInstalled, seed);
         this.divergenceDetector = new DivergenceDetector(

@@ -106,6 +106,7 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
         tasks.put(task);
     }
 
+    /** Registers a watcher, which runs with the apply lock held. Returns an action that removes it. */
     public Runnable watchApplied(LongConsumer watcher) {
         return watchers.add(watcher::accept);
     }
@@ -130,6 +131,7 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
         return logApplier.sessionCensus();
     }
 
+    /** Returns the size of the session table as of the last applied slot. */
     public int sessionCount() {
         return sessionCount;
     }

@@ -512,6 +512,10 @@ public final class NodeRuntime {
         shutdown.completeIfMissed(ticket);
     }
 
+
+    /** Returns the worker that applies the chosen slots, and that knows the applied state. */
+    public ApplyWorker applyWorker() { return applyWorker; }
+
     /** Returns the sessions of remote clients. */
     public ClientSessions clients() {
         return clients;

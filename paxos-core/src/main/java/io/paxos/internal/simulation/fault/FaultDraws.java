@@ -74,30 +74,14 @@ public record FaultDraws(Set<FaultClass> possible, Set<FaultClass> certain) {
         return enabled;
     }
 
-    /** Decides whether a run with snapshots has stores. */
-    public boolean drawStores(SplittableRandom random) {
-        return isOn(FaultClass.STORES_ON_DISK, random.nextInt(4) == 0);
-    }
-
-    public boolean drawLocalReaders(SplittableRandom random, boolean hasLeases) {
-        return isOn(FaultClass.LOCAL_READERS, random.nextBoolean() && hasLeases);
-    }
-
-    public boolean drawWitness(SplittableRandom random) {
-        return isOn(FaultClass.WITNESS, random.nextInt(8) == 0);
-    }
-
-    public boolean drawLateTimers(SplittableRandom random) {
-        return isOn(FaultClass.LATE_TIMERS, random.nextBoolean());
-    }
-
     private void addIfOn(FaultClass fault, boolean drawnOn, Set<FaultClass> enabled) {
         if (isOn(fault, drawnOn)) {
             enabled.add(fault);
         }
     }
 
-    private boolean isOn(FaultClass fault, boolean drawnOn) {
+    /** Whether a run has a fault, given the result of its draw. */
+    public boolean isOn(FaultClass fault, boolean drawnOn) {
         return certain.contains(fault) || (drawnOn && possible.contains(fault));
     }
 }

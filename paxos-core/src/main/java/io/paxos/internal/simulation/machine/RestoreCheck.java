@@ -45,6 +45,8 @@ public final class RestoreCheck {
         }
     }
 
+    private record Scenario(int snapshotPoint, PriorState prior) {}
+
     private final CheckSubject<?> subject;
     private final List<ScriptedCommand> commands;
     private final List<ScriptedCommand> reads;
@@ -103,25 +105,23 @@ public final class RestoreCheck {
         }
 
         GuardedMachine restored = restore(snapshot, snapshotPoint, prior);
-        requireEqual(snapshotPoint, prior, "digest right after the restore", digestAtSnapshot, restored.digest());
+        var scenario = new Scenario(snapshotPoint, prior);
+        requireEqual(scenario, "digest right after the restore", digestAtSnapshot, restored.digest());
         if (subject.equalSnapshots()) {
-            requireEqual(
-                    snapshotPoint, prior, "snapshot taken right after the restore", snapshot, restored.snapshotBytes());
+            requireEqual(scenario, "snapshot taken right after the restore", snapshot, restored.snapshotBytes());
         }
         for (int i = 0; i < reads.size(); i++) {
             String output = "answer of query to " + reads.get(i).input();
-            requireEqual(
-                    snapshotPoint, prior, output, answersAtSnapshot.get(i), restored.queryOrPlaceholder(reads.get(i)));
+            requireEqual(scenario, output, answersAtSnapshot.get(i), restored.queryOrPlaceholder(reads.get(i)));
         }
         for (int i = 0; i < remaining.size(); i++) {
             ScriptedCommand command = remaining.get(i);
             String output = "result of command " + command.number() + ", " + command.input() + ",";
-            requireEqual(snapshotPoint, prior, output, results.get(i), restored.apply(command));
+            requireEqual(scenario, output, results.get(i), restored.apply(command));
         }
-        requireEqual(snapshotPoint, prior, "digest at the end", original.digest(), restored.digest());
+        requireEqual(scenario, "digest at the end", original.digest(), restored.digest());
         if (subject.equalSnapshots()) {
-            requireEqual(
-                    snapshotPoint, prior, "snapshot at the end", original.snapshotBytes(), restored.snapshotBytes());
+            requireEqual(scenario, "snapshot at the end", original.snapshotBytes(), restored.snapshotBytes());
         }
     }
 
@@ -177,14 +177,15 @@ public final class RestoreCheck {
         return prepares ? "prepareRestore" : "restore";
     }
 
-    private void requireEqual(int snapshotPoint, PriorState prior, String output, byte[] expected, byte[] actual) {
+    private void requireEqual(Scenario scenario, String output, byte[] expected, byte[] actual) {
         if (!Arrays.equals(expected, actual)) {
             throw failure(
-                    snapshotPoint,
-                    "restored into " + prior.description + ", the " + output + " differs from that of the original",
+                    scenario.snapshotPoint,
+                    "restored into " + scenario.prior.description + ", the " + output
+                            + " differs from that of the original",
                     expected,
                     actual,
-                    prior == PriorState.FRESH && !prepares
+                    scenario.prior == PriorState.FRESH && !prepares
                             ? "look for fields that the snapshot omits, and for hash order in writeTo"
                             : "look for what " + method() + " does not replace");
         }

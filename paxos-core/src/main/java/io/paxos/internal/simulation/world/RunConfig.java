@@ -157,7 +157,7 @@ public final class RunConfig {
         this.preferredLeaders =
                 has(FaultClass.PREFERRED_LEADERS) ? drawPreferredLeaders(separateRandom) : PreferredLeaders.NONE;
         this.retention = has(FaultClass.LOG_READERS) ? drawRetention(separateRandom) : LogRetention.DEFAULT;
-        if (has(FaultClass.SNAPSHOTS) && !retention.isLogTheState() && draws.drawStores(separateRandom)) {
+        if (has(FaultClass.SNAPSHOTS) && !retention.isLogTheState() && draws.isOn(FaultClass.STORES_ON_DISK, separateRandom.nextInt(4) == 0)) {
             faults.add(FaultClass.STORES_ON_DISK);
         }
         this.leases = withLocalReaders(terms, draws, separateRandom);
@@ -165,14 +165,14 @@ public final class RunConfig {
         boolean allowsWitness = voterCount >= 3
                 && !quorums.isPhase1Quorum(alone, voterCount)
                 && !quorums.isPhase2Quorum(alone, voterCount);
-        if (draws.drawWitness(separateRandom) && (overrides.hosts() || allowsWitness)) {
+        if (draws.isOn(FaultClass.WITNESS, separateRandom.nextInt(8) == 0) && (overrides.hosts() || allowsWitness)) {
             faults.add(FaultClass.WITNESS);
         }
         this.witness = has(FaultClass.WITNESS) && !overrides.hosts() ? new NodeId(voterCount) : NodeId.NONE;
         long tinyBytes = overrides.hosts() ? TINY_WITNESS_HOST_BYTES : TINY_WITNESS_BYTES;
         this.tinyWitnessBytes = has(FaultClass.WITNESS) && separateRandom.nextBoolean() ? tinyBytes : 0;
         this.exchangeLimits = overrides.exchange() ? DrawnLimits.draw(separateRandom) : ExchangeLimits.STANDARD;
-        if (!overrides.hosts() && draws.drawLateTimers(separateRandom)) {
+        if (!overrides.hosts() && draws.isOn(FaultClass.LATE_TIMERS, separateRandom.nextBoolean())) {
             faults.add(FaultClass.LATE_TIMERS);
         }
     }
@@ -187,7 +187,7 @@ public final class RunConfig {
 
     /** Makes most nodes local readers, if the run has any. */
     private LeaseTerms withLocalReaders(LeaseTerms terms, FaultDraws draws, SplittableRandom random) {
-        if (!draws.drawLocalReaders(random, !terms.equals(LeaseTerms.OFF))) {
+        if (!draws.isOn(FaultClass.LOCAL_READERS, random.nextBoolean() && !terms.equals(LeaseTerms.OFF))) {
             return terms;
         }
         faults.add(FaultClass.LOCAL_READERS);

@@ -85,7 +85,7 @@ class CommandRulesTest {
         var route = new Route(2, HashSlotRange.ALL, false);
         var message = new Envelope(Position.FIRST, Envelope.Type.COMMAND, new Envelope.Target(0), COMMAND, null);
         List<ExchangeCommand> beginning = List.of(
-                new ExchangeCommand.Submission(List.of(new ExchangeCommand.Part(1, List.of(COMMAND)))),
+                new ExchangeCommand.Submission(List.of(new ExchangeCommand.Part(1, List.of(COMMAND))), null, false),
                 new ExchangeCommand.Delivery(new Sender(1, 1), route, List.of(message)),
                 requests(Step.COMMIT, Step.PREPARE));
         List<ExchangeCommand> continuing = List.of(

@@ -48,7 +48,7 @@ class CouriersTest {
     }
 
     private Position begin(String own) {
-        log(new Submission(List.of(new Part(1, commands(own)), new Part(2, commands("2 b")))));
+        log(new Submission(List.of(new Part(1, commands(own)), new Part(2, commands("2 b"))), null, false));
         return new Position(one.slot, 0);
     }
 

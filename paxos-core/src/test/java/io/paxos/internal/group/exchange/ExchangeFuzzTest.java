@@ -63,7 +63,8 @@ final class ExchangeFuzzTest {
 
     static Stream<byte[]> inputs() {
         ScriptedGroup group = new ScriptedGroup();
-        var submission = new Submission(List.of(new Part(1, commands("1 a")), new Part(2, commands("2 b"))));
+        var submission =
+                new Submission(List.of(new Part(1, commands("1 a")), new Part(2, commands("2 b"))), null, false);
         group.send(GroupMessage.toKey(bytes("k"), bytes("2 m")).ifRefused(bytes("1 r")));
         byte[] reply = group.log(submission);
         Stream<ExchangeCommand> all = Stream.of(
@@ -105,7 +106,7 @@ final class ExchangeFuzzTest {
         group.range = GroupRange.settled(3, cut.served());
         group.tables.onRangeChanged(++group.slot, cut, group.range);
         group.log(HOLD);
-        group.log(new Submission(List.of(new Part(1, commands("8192 a")), new Part(2, commands("2 b")))));
+        group.log(new Submission(List.of(new Part(1, commands("8192 a")), new Part(2, commands("2 b"))), null, false));
         var timeout = TransactionReply.of(TransactionReply.Status.UNREACHABLE);
         group.log(new Replies(2, List.of(new Answer(new Position(group.slot, 0), Step.LOCK, timeout))));
         group.log(WAITING);

@@ -48,7 +48,8 @@ class ExchangeLimitsTest {
     }
 
     private Status submit(Part... parts) {
-        return TransactionReply.decode(apply(new Submission(List.of(parts)))).status();
+        return TransactionReply.decode(apply(new Submission(List.of(parts), null, false)))
+                .status();
     }
 
     @Test

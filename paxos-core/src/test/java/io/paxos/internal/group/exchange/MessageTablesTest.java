@@ -91,7 +91,7 @@ class MessageTablesTest {
         one.send(GroupMessage.toKey(bytes("k"), bytes("2 b")));
 
         assertEquals(new Admission.Declined(Decline.OUTBOX_FULL), two.tables.admit(bytes("2 a"), two));
-        var alone = new Submission(List.of(new Part(2, ScriptedGroup.commands("2 c"))));
+        var alone = new Submission(List.of(new Part(2, ScriptedGroup.commands("2 c"))), null, false);
         assertEquals(
                 TransactionReply.Status.OVERLOADED,
                 TransactionReply.decode(two.log(alone)).status());

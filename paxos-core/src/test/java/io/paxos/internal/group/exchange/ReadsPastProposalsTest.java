@@ -103,7 +103,8 @@ class ReadsPastProposalsTest {
     @Test
     void aProposalForAnotherKeyDoesNotHideALock() {
         ScriptedGroup coordinator = new ScriptedGroup();
-        coordinator.log(new Submission(List.of(new Part(1, commands("1 own")), new Part(2, commands(KEY)))));
+        coordinator.log(
+                new Submission(List.of(new Part(1, commands("1 own")), new Part(2, commands(KEY))), null, false));
         var prepare = coordinator.tables.coordinator().dueRequests(new Sender(1, 0), 2, (id, step) -> false, 1 << 20);
         applier.apply(List.of(next(1, Kind.SESSION_OPEN, new byte[0])));
         applier.apply(List.of(next(1, Kind.EXCHANGE, ExchangeCodec.encode(prepare))));

@@ -44,7 +44,7 @@ class TransactionTablesTest {
     private final ScriptedGroup two = new ScriptedGroup();
 
     private Status submit(String own, String other) {
-        var submission = new Submission(List.of(new Part(1, commands(own)), new Part(2, commands(other))));
+        var submission = new Submission(List.of(new Part(1, commands(own)), new Part(2, commands(other))), null, false);
         return TransactionReply.decode(one.log(submission)).status();
     }
 
@@ -81,7 +81,8 @@ class TransactionTablesTest {
 
     @Test
     void aRestoredParentSkipsTheCommandsOfItsChild() {
-        one.log(new Submission(List.of(new Part(1, commands("1 a")), new Part(2, commands("2 own", "9 moved")))));
+        one.log(new Submission(
+                List.of(new Part(1, commands("1 a")), new Part(2, commands("2 own", "9 moved"))), null, false));
         report(Step.PREPARE, ask(due(2)));
         two.range = GroupRange.settled(1, new HashSlotRange(0, 5));
 
@@ -94,13 +95,14 @@ class TransactionTablesTest {
     void aCommandWithoutKeysDoesNotHideAMovedKeyOfItsPart() {
         two.range = GroupRange.settled(1, new HashSlotRange(0, 5));
         var part = new Part(2, commands(ScriptedGroup.KEYLESS, "9 moved"));
-        one.log(new Submission(List.of(new Part(1, commands("1 a")), part)));
+        one.log(new Submission(List.of(new Part(1, commands("1 a")), part), null, false));
 
         assertEquals(Status.MOVED, ask(due(2)).status());
         assertEquals(
                 Status.MOVED,
-                TransactionReply.decode(two.log(new Submission(List.of(part)))).status());
-        two.log(new Submission(List.of(new Part(2, commands(ScriptedGroup.KEYLESS, "4 own")))));
+                TransactionReply.decode(two.log(new Submission(List.of(part), null, false)))
+                        .status());
+        two.log(new Submission(List.of(new Part(2, commands(ScriptedGroup.KEYLESS, "4 own"))), null, false));
         assertEquals(List.of(ScriptedGroup.KEYLESS, "4 own"), two.applied);
     }
 
@@ -123,7 +125,7 @@ class TransactionTablesTest {
     }
 
     private Position commitLargeTransaction() {
-        one.log(new Submission(List.of(new Part(1, commands("5 a")), new Part(3, commands("6 b")))));
+        one.log(new Submission(List.of(new Part(1, commands("5 a")), new Part(3, commands("6 b"))), null, false));
         var id = new Position(one.slot, 0);
         var results = new TransactionReply(Status.COMMITTED, "", List.of(new byte[STANDARD.partResultBytesMax()]));
         one.log(new Replies(3, List.of(new Answer(id, Step.PREPARE, TransactionReply.of(Status.PREPARED)))));
@@ -258,12 +260,14 @@ class TransactionTablesTest {
     @Test
     void aFailedGroupFillsOnlyItsShareOfTheTable() {
         for (int i = 0; i < STANDARD.openPerGroupMax(); i++) {
-            var submission = new Submission(List.of(new Part(1, commands(i + " a")), new Part(2, commands("0 b"))));
+            var submission =
+                    new Submission(List.of(new Part(1, commands(i + " a")), new Part(2, commands("0 b"))), null, false);
             one.tables.apply(new Position(++one.slot, 0), submission, one);
         }
 
         assertEquals(Status.OVERLOADED, submit("5000 a", "2 b"));
-        var toOther = new Submission(List.of(new Part(1, commands("5000 a")), new Part(3, commands("2 b"))));
+        var toOther =
+                new Submission(List.of(new Part(1, commands("5000 a")), new Part(3, commands("2 b"))), null, false);
         assertEquals(Status.PENDING, TransactionReply.decode(one.log(toOther)).status());
     }
 
@@ -324,7 +328,8 @@ class TransactionTablesTest {
     @Test
     void resultsThatWaitForAFailedGroupCountAgainstTheTable() {
         one.resultBytes = STANDARD.partResultBytesMax();
-        var submission = new Submission(List.of(new Part(1, commands("1 a")), new Part(2, commands("2 b"))));
+        var submission =
+                new Submission(List.of(new Part(1, commands("1 a")), new Part(2, commands("2 b"))), null, false);
         int accepted = 0;
         for (Position id = FIRST; accepted < 100; id = new Position(id.slot() + 1, 0), accepted++) {
             if (TransactionReply.decode(one.tables.apply(id, submission, one)).status() != Status.PENDING) {

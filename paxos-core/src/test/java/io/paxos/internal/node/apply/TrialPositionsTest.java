@@ -218,8 +218,10 @@ class TrialPositionsTest {
 
     @Test
     void aLonePartIsTriedAtItsPositions() {
-        send(BOB, new Submission(List.of(new Part(2, encode("parity 1", "parity 0", "from 2", "until 2")))));
-        send(BOB, new Submission(List.of(new Part(2, encode("parity 1", "parity 1")))));
+        send(
+                BOB,
+                new Submission(List.of(new Part(2, encode("parity 1", "parity 0", "from 2", "until 2"))), null, false));
+        send(BOB, new Submission(List.of(new Part(2, encode("parity 1", "parity 1"))), null, false));
 
         assertEquals(
                 List.of("parity at 2.1 from 2", "parity at 2.2 from 2", "from at 2.3 from 2", "until at 2.4 from 2"),

@@ -29,7 +29,7 @@ public final class TransactionMessages {
     }
 
     public static Command transaction(long sequence, Part... parts) {
-        byte[] payload = ExchangeCodec.encode(new ExchangeCommand.Submission(List.of(parts)));
+        byte[] payload = ExchangeCodec.encode(new ExchangeCommand.Submission(List.of(parts), null, false));
         return new Command(Command.Kind.TRANSACTION, SESSION, 1, sequence, sequence, payload);
     }
 

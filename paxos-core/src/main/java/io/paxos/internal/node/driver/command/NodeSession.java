@@ -41,7 +41,6 @@ public final class NodeSession {
     private final RetryBackoff backoff;
 
     /** A witness keeps no session table, and so would never see a result. Its session sends nothing. */
-    private final boolean isOfWitness;
 
     /** The next sequence number to pass to the core; at most the next unused one. */
     private long cursor = 1;
@@ -82,8 +81,7 @@ public final class NodeSession {
         this.chunkBytesMax = chunkBytesMax;
         this.commands = new OwnCommands(id, boot, limiter);
         this.backoff = backoff;
-        this.isOfWitness = id.isOfWitness();
-        if (!isOfWitness) {
+        if (!id.isOfWitness()) {
             commands.submitOnce(Command.Kind.SESSION_OPEN, NodeProcesses.openingPayloadOf(processId));
         }
     }
@@ -367,7 +365,7 @@ public final class NodeSession {
 
     /** Whether this node has applied the {@code SESSION_OPEN} command. */
     public boolean isOpen() {
-        return open || isOfWitness;
+        return open || id.isOfWitness();
     }
 
     /** Whether commands are in flight to a leader, or wait for their next attempt. */

@@ -4,6 +4,7 @@ package io.paxos.internal.node.driver.read;
 import io.paxos.internal.node.apply.LogSlice;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.driver.JournalRead;
 import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.node.driver.TickPort;
@@ -67,17 +68,13 @@ public final class LogReads {
     private @Nullable JournalRead journalRead;
 
     public LogReads(
-            NodeId self,
-            RetainedLog log,
-            ApplyFeed feed,
-            WorkerPorts ports,
-            PauseAwareClock clock,
+            DriverParts parts, RetainedLog log,
             ProtocolLimits limits) {
-        this.self = self;
+        this.self = parts.self.node();
         this.log = log;
-        this.feed = feed;
-        this.ports = ports;
-        this.clock = clock;
+        this.feed = parts.feed;
+        this.ports = parts.workers;
+        this.clock = parts.clock;
         this.pageBytesMax = Math.min(1 << 20, limits.pageBytesMax());
         this.pageSlotsMax = Math.min(4_096, 4 * limits.pageSlotsMax());
     }

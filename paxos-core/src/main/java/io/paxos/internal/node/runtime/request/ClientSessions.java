@@ -19,7 +19,6 @@ import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionCensus;
 import io.paxos.session.SessionReceiver;
 import io.paxos.session.SessionResult;
 import java.util.List;
@@ -28,7 +27,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -168,11 +166,6 @@ public final class ClientSessions {
         return leaderWatchers.add(watcher);
     }
 
-    /** Registers a watcher, which runs with the apply lock held. Returns an action that removes it. */
-    public Runnable watchApplied(LongConsumer watcher) {
-        return applyWorker.watchApplied(watcher);
-    }
-
     public boolean isRemoved() {
         return removed;
     }
@@ -203,15 +196,6 @@ public final class ClientSessions {
     /** Returns the release that the state machine reported at the node's start. */
     public int release() {
         return applyWorker.release();
-    }
-
-    public SessionCensus sessionCensus() {
-        return applyWorker.sessionCensus();
-    }
-
-    /** Returns the size of the session table as of the last applied slot. */
-    public int sessionCount() {
-        return applyWorker.sessionCount();
     }
 
     // ---- the thread that runs the core ------------------------------------------------------------------------------

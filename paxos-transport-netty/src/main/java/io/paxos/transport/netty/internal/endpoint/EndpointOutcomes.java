@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.netty.channel.Channel;
 import io.paxos.ReadRefusal;
 import io.paxos.internal.group.exchange.TransactionReply;
 import io.paxos.transport.netty.ClientRight;
@@ -39,14 +38,12 @@ final class EndpointOutcomes {
     }
 
     private final NodeChannel node;
-    private final Channel channel;
     private final MemoryAccount memory;
     private final int openMax;
     private final Set<Waiter> open = new HashSet<>();
 
     EndpointOutcomes(NodeChannel node, int openMax) {
         this.node = node;
-        this.channel = node.connection.channel();
         this.memory = node.connection.memory();
         this.openMax = openMax;
     }
@@ -66,7 +63,9 @@ final class EndpointOutcomes {
         }
         Waiter waiter = new Waiter();
         open.add(waiter);
-        Future<?> timer = channel.eventLoop()
+        Future<?> timer = node.connection
+                .channel()
+                .eventLoop()
                 .schedule(
                         () -> node.enqueue(new Finished(
                                 waiter,
