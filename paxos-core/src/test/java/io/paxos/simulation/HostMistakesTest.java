@@ -111,8 +111,8 @@ class HostMistakesTest {
     @Test
     void aHangingReplicaAboveTheHostsBacklogRefusesCommandsWhileAnotherGroupServes() {
         start(drawn -> drawn.settings().groups() == 2
-                && drawn.hostSettings().backlogBytesMax() < drawn.config().submittedBytesMax() / 100
-                && drawn.config().submittedCommandsMax() > 100);
+                && drawn.hostSettings().backlogBytesMax() < drawn.config().submittedBytesMax / 100
+                && drawn.config().submittedCommandsMax > 100);
         move(1, nodes(1, 2, 3));
         move(2, nodes(1, 2, 3));
         replica(1, 1).process().stallStateMachine(HANG_MICROS);

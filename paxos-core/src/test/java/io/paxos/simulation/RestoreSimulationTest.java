@@ -231,7 +231,7 @@ final class RestoreSimulationTest {
         // The quorum observer needs a membership. With another incarnation as the voter it counts no votes,
         // and still checks that the applied members never change.
         Membership unused = new Membership(
-                1, List.of(new MemberId(VOTER, new Incarnation(1))), List.of(), config.quorums(), config.alpha());
+                1, List.of(new MemberId(VOTER, new Incarnation(1))), List.of(), config.quorums, config.alpha());
         recorder.record(new TraceEvent.RunBegan(0, unused, config.electionTimeoutMaxMillis(), config.bounds()));
         node.disk().wipe();
         // All simulated clusters have one name, so it takes a second restore to return to it.

@@ -101,9 +101,9 @@ public final class BenchCommand extends Subcommand implements Callable<Integer> 
         long rawSpanMillis = Math.min(RAW_SPAN_MILLIS_MAX, TimeUnit.SECONDS.toMillis(options.seconds()) / 4);
         progress.printLine(announcement(options, plan, rawSpanMillis));
         List<String> facts = new ArrayList<>(options.facts());
-        facts.addAll(Machine.facts(leftovers.home()));
+        facts.addAll(Machine.facts(leftovers.home));
         progress.begin("raw limits");
-        RawLimits raw = RawLimits.measure(leftovers.home(), options.nodes(), rawSpanMillis);
+        RawLimits raw = RawLimits.measure(leftovers.home, options.nodes(), rawSpanMillis);
         for (String line : facts) {
             tsv.writeComment(line);
         }

@@ -65,7 +65,7 @@ record BenchOptions(
                 + " quorum before it is answered");
         for (Tuning tuning : tunings) {
             String loads = tunings.size() > 1 && tuning == Tuning.DEFAULTS ? ", in the loads marked +defaults" : "";
-            facts.add("settings " + tuning.label() + loads + ": " + tuning.description());
+            facts.add("settings " + tuning.label() + loads + ": " + tuning.description);
         }
         facts.add("sockets: " + (Sockets.preferred().equals(Sockets.NIO) ? "NIO" : "epoll")
                 + "; limits on operations in flight raised to fit the load");

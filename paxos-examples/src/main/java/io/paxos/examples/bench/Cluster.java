@@ -45,7 +45,7 @@ final class Cluster implements AutoCloseable {
     private Cluster(Settings settings, Leftovers leftovers) throws IOException {
         this.settings = settings;
         this.leftovers = leftovers;
-        this.home = Files.createTempDirectory(leftovers.home(), "cluster-");
+        this.home = Files.createTempDirectory(leftovers.home, "cluster-");
         BenchOptions options = settings.options;
         int[] ports = FreePorts.find(2 * options.nodes());
         this.clientPorts = Arrays.copyOfRange(ports, options.nodes(), ports.length);

@@ -70,7 +70,7 @@ record FailOverRun(BenchOptions options, Leftovers leftovers, Progress progress,
         Thread.sleep(PAUSE_BEFORE_KILL_MILLIS);
         int leader = cluster.awaitLeader();
         NodeProcess victim = cluster.node(leader);
-        progress.update("kill " + number + " of " + options.kills() + ": " + victim.id());
+        progress.update("kill " + number + " of " + options.kills() + ": " + victim.id);
         gaps.startObservation(System.nanoTime());
         victim.kill();
         long seconds =
@@ -79,19 +79,19 @@ record FailOverRun(BenchOptions options, Leftovers leftovers, Progress progress,
         while (!gaps.isOutageOver(System.nanoTime())) {
             if (pollsLeft-- == 0) {
                 throw new IOException("kill " + number + ": no steady answers " + seconds + " s after the leader "
-                        + victim.id() + " was killed");
+                        + victim.id + " was killed");
             }
             Thread.sleep(1);
         }
         double millis = gaps.outageNanos() / NANOS_PER_MILLI;
         victim.awaitExit();
         victim.start();
-        String successor = cluster.node(cluster.awaitLeader()).id();
+        String successor = cluster.node(cluster.awaitLeader()).id;
 
-        tsv.writeRow(List.of("" + number, victim.id(), successor, plain(millis, 1)));
-        progress.printLine("kill " + number + ": " + victim.id() + " led, then " + successor + "; first answer after "
+        tsv.writeRow(List.of("" + number, victim.id, successor, plain(millis, 1)));
+        progress.printLine("kill " + number + ": " + victim.id + " led, then " + successor + "; first answer after "
                 + plain(millis, 0) + " ms");
-        return new FailOver(number, victim.id(), successor, millis);
+        return new FailOver(number, victim.id, successor, millis);
     }
 
     /** Returns the median and the worst failover time as text. */

@@ -16,7 +16,7 @@ import java.util.List;
  */
 final class Leftovers implements AutoCloseable {
 
-    private final Path home;
+    final Path home;
     private final CreatedDirectories parents = new CreatedDirectories();
     private final List<NodeProcess> processes = new ArrayList<>();
     private final Thread hook = new Thread(this::onShutdown, "bench-shutdown");
@@ -37,10 +37,6 @@ final class Leftovers implements AutoCloseable {
             throw new IOException("--data: cannot create a directory in " + parent + ": " + e, e);
         }
         Runtime.getRuntime().addShutdownHook(hook);
-    }
-
-    Path home() {
-        return home;
     }
 
     synchronized void add(NodeProcess process) {

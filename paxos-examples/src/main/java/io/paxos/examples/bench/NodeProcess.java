@@ -58,7 +58,7 @@ final class NodeProcess {
         }
     }
 
-    private final String id;
+    final String id;
     private final List<String> command;
     private final Path log;
 
@@ -173,10 +173,6 @@ final class NodeProcess {
 
     private Process requireProcess() {
         return checkPresent(process, id + " is not started");
-    }
-
-    String id() {
-        return id;
     }
 
     ProcessHandle handle() {

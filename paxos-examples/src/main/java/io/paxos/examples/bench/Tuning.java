@@ -8,7 +8,7 @@ public enum Tuning {
     TUNED("completeInline(), appliesQuickly(), and a client endpoint on the transport's event loop"),
     DEFAULTS("futures complete on the callback thread, and commands are applied on the apply thread");
 
-    private final String description;
+    final String description;
 
     Tuning(String description) {
         this.description = description;
@@ -16,9 +16,5 @@ public enum Tuning {
 
     String label() {
         return name().toLowerCase(Locale.ROOT);
-    }
-
-    String description() {
-        return description;
     }
 }

@@ -51,7 +51,7 @@ final class InspectCommand extends Subcommand implements Callable<Integer> {
         Report report =
                 new Report(directoryInspection, result, segment == null ? null : JournalInspection.fileOf(segment));
         report.print();
-        return report.isComplete() ? 0 : DirectoryInspection.EXIT_NO_VERDICT;
+        return report.complete ? 0 : DirectoryInspection.EXIT_NO_VERDICT;
     }
 
     /** Prints records as they are read, so that memory use stays constant. */

@@ -31,7 +31,10 @@ final class Report {
     private final DirectoryInspection inspection;
     private final JournalInspection result;
     private final List<SnapshotInspection> snapshots;
-    private final boolean complete;
+
+    /** Whether the journal and the requested snapshots could be inspected. */
+    final boolean complete;
+
     private final @Nullable String onlyFile;
 
     /**
@@ -48,11 +51,6 @@ final class Report {
         this.snapshots = inspected == null ? List.of() : inspected;
         this.complete = wasChecked && inspected != null;
         this.onlyFile = onlyFile;
-    }
-
-    /** Whether the journal and the requested snapshots could be inspected. */
-    boolean isComplete() {
-        return complete;
     }
 
     void print() {

@@ -61,7 +61,7 @@ final class VerifyCommand extends Subcommand implements Callable<Integer> {
         }
         Report report = new Report(inspection, result, null);
         report.printDamage();
-        if (result.verdict() == JournalInspection.Verdict.SOUND && !report.isComplete()) {
+        if (result.verdict() == JournalInspection.Verdict.SOUND && !report.complete) {
             return DirectoryInspection.EXIT_NO_VERDICT;
         }
         report.printVerdict();

@@ -43,7 +43,7 @@ public final class ClientSecurity implements AutoCloseable {
     private final @Nullable CredentialFiles tlsFiles;
     private final @Nullable EndpointTls redisTls;
     private final TlsMode tlsMode;
-    private final RedisGate gate;
+    final RedisGate gate;
     private final ScheduledExecutorService reloads =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("kv-users", true));
 
@@ -79,10 +79,6 @@ public final class ClientSecurity implements AutoCloseable {
     /** Returns null if the server has no users. */
     public @Nullable UsersFile users() {
         return users;
-    }
-
-    RedisGate redisGate() {
-        return gate;
     }
 
     /** Returns the limit of each user's sessions for {@code ONCE}, or null if the server has no users. */

@@ -186,7 +186,7 @@ public final class KvServer implements AutoCloseable {
         listener = KvListener.open(
                 address,
                 ClientLimit.ofThisProcess(groups == null ? 0 : groups.replicasPerHost()),
-                new KvConnection.Port(limits, table, backend.log(), routes, memory, refusals, security.redisGate()));
+                new KvConnection.Port(limits, table, backend.log(), routes, memory, refusals, security.gate));
     }
 
     private void serve(PaxosServer started) throws IOException {

@@ -172,7 +172,7 @@ public final class LocalNode {
         long timeoutMillis = Timeouts.millisOf(timeout);
         LocalRead<R> read = new LocalRead<>(reader, outcomeMapper);
         runtime.read(LocalRead.taskOf(level, pausedHashSlots, timeoutMillis, read), true);
-        return read.future();
+        return read.future;
     }
 
     public void dependOnlyOn(Supplier<List<byte[]>> keys) {

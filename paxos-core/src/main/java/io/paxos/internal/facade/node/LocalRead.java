@@ -21,7 +21,7 @@ public final class LocalRead<R extends @Nullable Object> implements ReadTask.Rea
 
     private final Supplier<R> reader;
     private final OutcomeMapper outcomeMapper;
-    private final CompletableFuture<ReadResult<R>> future = new CompletableFuture<>();
+    final CompletableFuture<ReadResult<R>> future = new CompletableFuture<>();
     private @Nullable ReaderResult<R> latestResult;
 
     /** The value that one run of the reader returned, or the exception that it threw. */
@@ -31,10 +31,6 @@ public final class LocalRead<R extends @Nullable Object> implements ReadTask.Rea
     LocalRead(Supplier<R> reader, OutcomeMapper outcomeMapper) {
         this.reader = reader;
         this.outcomeMapper = outcomeMapper;
-    }
-
-    CompletableFuture<ReadResult<R>> future() {
-        return future;
     }
 
     @Override

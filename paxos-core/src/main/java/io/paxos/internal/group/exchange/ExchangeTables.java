@@ -28,8 +28,13 @@ import org.jspecify.annotations.Nullable;
 public final class ExchangeTables {
     private static final byte[] NO_RESULT = new byte[0];
 
-    private final long identity;
-    private final ExchangeLimits limits;
+    /**
+     * A random number that a restore keeps. It distinguishes this group from a later one with the same number,
+     * in a restored cluster. That group's slots begin at 1, so its messages would look like repeated ones.
+     */
+    public final long identity;
+
+    public final ExchangeLimits limits;
     final Outbox outbox;
     final SlotLocks locks;
     final Coordinator coordinator;
@@ -54,18 +59,6 @@ public final class ExchangeTables {
         this.coordinator = new Coordinator(limits);
         this.waiting = new WaitingParts(participant, coordinator, locks, limits);
         this.transactions = new TransactionSteps(participant, coordinator, waiting, outbox, limits);
-    }
-
-    /**
-     * Returns a random number that a restore keeps. It distinguishes this group from a later one with the same number,
-     * in a restored cluster. That group's slots begin at 1, so its messages would look like repeated ones.
-     */
-    public long identity() {
-        return identity;
-    }
-
-    public ExchangeLimits limits() {
-        return limits;
     }
 
     public Outbox outbox() {

@@ -42,7 +42,7 @@ public final class LoneDelivery {
                         : each)
                 .toList();
         byte[] payload =
-                ExchangeCodec.encode(new Delivery(new Sender(ROUTE.group(), tables.identity()), ROUTE, messages));
+                ExchangeCodec.encode(new Delivery(new Sender(ROUTE.group(), tables.identity), ROUTE, messages));
         return messages.isEmpty() || payload.length > commandBytesMax ? null : payload;
     }
 }

@@ -223,7 +223,7 @@ final class Courier {
     }
 
     Sender sender() {
-        return new Sender(group, Objects.requireNonNull(exchange.tables()).identity());
+        return new Sender(group, Objects.requireNonNull(exchange.tables()).identity);
     }
 
     void wake() {
@@ -252,7 +252,7 @@ final class Courier {
 
     /** Returns the size that the requests, answers or messages of one command should not exceed together. */
     int bytesMax() {
-        return Math.min(Objects.requireNonNull(exchange.tables()).limits().payloadBytesMax(), limitBytes());
+        return Math.min(Objects.requireNonNull(exchange.tables()).limits.payloadBytesMax(), limitBytes());
     }
 
     /** Returns the size that a single one must not exceed. */

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class AttachedSession {
 
-    private final SessionId id;
-    private final long boot;
-    private final @Nullable SessionReceiver receiver;
+    final SessionId id;
+    final long boot;
+    final @Nullable SessionReceiver receiver;
     private List<SessionResult> results = new ArrayList<>();
     private long gap;
 
@@ -32,19 +32,6 @@ final class AttachedSession {
         this.id = id;
         this.boot = boot;
         this.receiver = receiver;
-    }
-
-    SessionId id() {
-        return id;
-    }
-
-    long boot() {
-        return boot;
-    }
-
-    @Nullable
-    SessionReceiver receiver() {
-        return receiver;
     }
 
     /** Sends the receiver the session's state in the table. */

@@ -49,7 +49,7 @@ final class AttachedSessions {
     AttachedSessions(AttachedSession own, SkipTable skips) {
         this.own = own;
         this.skips = skips;
-        this.cachedId = own.id();
+        this.cachedId = own.id;
         this.cachedSession = own;
     }
 
@@ -57,21 +57,21 @@ final class AttachedSessions {
     AttachedSession find(SessionId id) {
         if (!id.equals(cachedId)) {
             cachedId = id;
-            cachedSession = id.equals(own.id()) ? own : clients.get(id);
+            cachedSession = id.equals(own.id) ? own : clients.get(id);
         }
         return cachedSession;
     }
 
     void put(AttachedSession session, SessionTable sessions) {
-        postponed.remove(clients.put(session.id(), session));
-        withoutOffer.add(session.id());
+        postponed.remove(clients.put(session.id, session));
+        withoutOffer.add(session.id);
         resetCache();
         session.reportState(sessions);
     }
 
     void remove(SessionId id, SessionReceiver receiver) {
         AttachedSession current = clients.get(id);
-        if (current != null && current.receiver() == receiver) {
+        if (current != null && current.receiver == receiver) {
             postponed.remove(clients.remove(id));
             withoutOffer.remove(id);
             resetCache();
@@ -79,7 +79,7 @@ final class AttachedSessions {
     }
 
     private void resetCache() {
-        cachedId = own.id();
+        cachedId = own.id;
         cachedSession = own;
     }
 
@@ -137,7 +137,7 @@ final class AttachedSessions {
             if (session.awaited != null && session.awaited.isReleased()) {
                 session.awaited = null;
                 session.isResumed = true;
-                onGap(session, sessions.nextSequence(session.id(), session.boot()));
+                onGap(session, sessions.nextSequence(session.id, session.boot));
             }
             return session.awaited == null;
         });
@@ -155,7 +155,7 @@ final class AttachedSessions {
             return;
         }
         for (AttachedSession session : updatedSessions) {
-            SessionReceiver receiver = session.receiver();
+            SessionReceiver receiver = session.receiver;
             if (receiver == null) {
                 continue;
             }

@@ -129,14 +129,14 @@ final class CommandApplier {
         }
         AttachedSession local = attached.find(command.session());
         if (verdict == SessionTable.Verdict.APPLY) {
-            AttachedSession owner = local != null && local.boot() == command.boot() ? local : null;
+            AttachedSession owner = local != null && local.boot == command.boot() ? local : null;
             SessionResult result = execute(position, command, owner);
             if (owner != null && result != null && !slot.isRebuilding()) {
                 attached.result(owner, result);
             }
             // A later boot means that another process runs on a copy of this directory and has replaced this one.
-            superseded |= local == ownAttachment && command.boot() > ownAttachment.boot();
-        } else if (local != null && local.boot() == command.boot() && !slot.isRebuilding()) {
+            superseded |= local == ownAttachment && command.boot() > ownAttachment.boot;
+        } else if (local != null && local.boot == command.boot() && !slot.isRebuilding()) {
             SessionResult refused = resultOfSkipped(verdict, position, command);
             if (refused != null) {
                 attached.result(local, refused);

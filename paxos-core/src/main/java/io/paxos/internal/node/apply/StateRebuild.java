@@ -27,7 +27,7 @@ public record StateRebuild(LogApplier log) {
     /** Returns whether the failed command was certainly chosen after this process had started. */
     public boolean hasPassedOwnStart() {
         AttachedSession own = log.ownAttachment;
-        return own.boot() == 1 || log.tables().sessions.bootOf(own.id()) == own.boot();
+        return own.boot == 1 || log.tables().sessions.bootOf(own.id) == own.boot;
     }
 
     /**

@@ -246,7 +246,7 @@ public final class Driver {
     private void runDuties() {
         if (!core.isStopped()) {
             tickPort.endIteration();
-            messages.backlogs().pollIfDue(tickPort);
+            messages.backlogs.pollIfDue(tickPort);
             duties.pollRivals();
         }
         if (clock.wasPaused()) {
@@ -651,7 +651,7 @@ public final class Driver {
                 parts.replica.isAsleep() ? 0 : leaderMonitor.longestGapMillis(),
                 leaderMonitor.lateHeartbeats(),
                 parts.filter.dropped(),
-                duties.clusterView(messages.backlogs().slowPeers()),
+                duties.clusterView(messages.backlogs.slowPeers()),
                 load.isLoading(),
                 divergenceDetector.divergences(),
                 fencingToken(),

@@ -24,7 +24,7 @@ final class MessageRouter {
     private final DivergenceDetector divergenceDetector;
     private final MemberDuties duties;
     private final SkipExchange skips;
-    private final BacklogMonitor backlogs;
+    final BacklogMonitor backlogs;
 
     MessageRouter(
             DriverParts parts,
@@ -39,10 +39,6 @@ final class MessageRouter {
         this.duties = duties;
         this.skips = skips;
         this.backlogs = new BacklogMonitor(parts, timing, this::onBacklog, this::onCongestion);
-    }
-
-    BacklogMonitor backlogs() {
-        return backlogs;
     }
 
     void receive(Frame frame) {

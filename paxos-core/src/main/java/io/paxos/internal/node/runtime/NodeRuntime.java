@@ -512,9 +512,10 @@ public final class NodeRuntime {
         shutdown.completeIfMissed(ticket);
     }
 
-
     /** Returns the worker that applies the chosen slots, and that knows the applied state. */
-    public ApplyWorker applyWorker() { return applyWorker; }
+    public ApplyWorker applyWorker() {
+        return applyWorker;
+    }
 
     /** Returns the sessions of remote clients. */
     public ClientSessions clients() {
@@ -618,7 +619,7 @@ public final class NodeRuntime {
     /** Waits until the shutdown is complete, and returns {@link #stopOutcome()}. */
     public CommandOutcome awaitEnd() throws InterruptedException {
         checkState(!isInsideNode(), "a thread of " + node + " cannot wait for the end of " + node);
-        stop.endedLatch().await();
+        stop.endedLatch.await();
         return Objects.requireNonNull(stopOutcome());
     }
 

@@ -87,7 +87,7 @@ final class NodeShutdown {
         try {
             runSteps();
         } finally {
-            stop.endedLatch().countDown(); // An application that waits for the end must be able to exit.
+            stop.endedLatch.countDown(); // An application that waits for the end must be able to exit.
         }
         attempt(callbacks::runRemaining); // This step is late, because a callback may block this thread.
         if (journalLeftOpen && awaitDiskThreads(System.nanoTime() + Long.MAX_VALUE / 2)) {
@@ -201,6 +201,6 @@ final class NodeShutdown {
     void awaitCompletion() {
         long deadline = System.nanoTime() + 2 * JOIN_TIMEOUT_NANOS;
         boolean unused = NodeThreads.awaitUninterruptibly(
-                () -> stop.endedLatch().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+                () -> stop.endedLatch.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
     }
 }

@@ -74,8 +74,8 @@ public final class StopSignal {
     private static final Stop OUT_OF_MEMORY = new Stop(Kind.FAILED, "the JVM is out of memory", null);
 
     private final AtomicReference<@Nullable Stop> stop = new AtomicReference<>();
-    private final CountDownLatch requestedLatch = new CountDownLatch(1);
-    private final CountDownLatch endedLatch = new CountDownLatch(1);
+    final CountDownLatch requestedLatch = new CountDownLatch(1);
+    final CountDownLatch endedLatch = new CountDownLatch(1);
     private volatile Runnable listener = () -> {};
 
     public void close() {
@@ -147,13 +147,5 @@ public final class StopSignal {
         } catch (InterruptedException ignored) {
             // Do not restore the interrupt status. A FileChannel closes itself when an interrupted thread uses it.
         }
-    }
-
-    CountDownLatch requestedLatch() {
-        return requestedLatch;
-    }
-
-    CountDownLatch endedLatch() {
-        return endedLatch;
     }
 }

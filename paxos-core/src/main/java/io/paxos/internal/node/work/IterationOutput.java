@@ -146,7 +146,7 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
 
     @Override
     public StateKind stateKind() {
-        return workers.snapshots().keeper().kind();
+        return workers.snapshots().keeper.kind();
     }
 
     @Override

@@ -36,7 +36,7 @@ public final class LogFiles {
 
     private final Storage storage;
     private final LogRetention retention;
-    private final EventLog events;
+    final EventLog events;
     private SortedMap<HoldName, Long> holds = Collections.emptySortedMap();
 
     /** The latest snapshot's index, if that is not stored. The first hold stores it. */
@@ -48,10 +48,6 @@ public final class LogFiles {
         this.storage = storage;
         this.retention = retention;
         this.events = new EventLog(storage);
-    }
-
-    EventLog events() {
-        return events;
     }
 
     /**

@@ -61,11 +61,10 @@ public final class NodeCore {
                 ports,
                 output,
                 seeds.driver());
-        applier.failures().use(options.failurePolicy());
-        driver.failures().restore(applier.failures().file());
+        applier.failures.use(options.failurePolicy());
+        driver.failures().restore(applier.failures.file());
         driver.snapshots().resumeFrom(workers.partialSnapshot());
-        driver.snapshots()
-                .restoreCoveredSlot(workers.snapshots().files().store().floor());
+        driver.snapshots().restoreCoveredSlot(workers.snapshots().files.store().floor());
         driver.log()
                 .restore(
                         workers.applier().state().recording().index(),

@@ -78,7 +78,7 @@ public record NodeWorkers(
             startupObserver.accept(startup);
             restored = keeper.restore(startup, recovered, logApplier);
             keeper.files().log().load(recovered, logApplier, snapshotOwner::onLogFileUnusable);
-            applier.failures().load();
+            applier.failures.load();
         } catch (Throwable thrown) {
             keeper.abortStart();
             throw thrown;

@@ -110,8 +110,8 @@ public final class SnapshotTasks {
         default void onLogFileUnusable(String name, IOException failure) {}
     }
 
-    private final StateKeeper keeper;
-    private final SnapshotFiles files;
+    final StateKeeper keeper;
+    final SnapshotFiles files;
     private final ReportInbox inbox;
     private final Owner owner;
 
@@ -138,21 +138,13 @@ public final class SnapshotTasks {
         lender = transport.lendPieces();
     }
 
-    StateKeeper keeper() {
-        return keeper;
-    }
-
     LogFiles logFiles() {
         return keeper.files().log();
     }
 
     /** Returns the events for the readers of the log. */
     public EventLog events() {
-        return logFiles().events();
-    }
-
-    SnapshotFiles files() {
-        return files;
+        return logFiles().events;
     }
 
     /** Marks the store and the snapshots as wrong. Any thread may call this. */

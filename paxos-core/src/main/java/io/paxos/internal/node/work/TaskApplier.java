@@ -93,7 +93,7 @@ public final class TaskApplier {
     private final LogApplier logApplier;
     private final SnapshotTasks snapshots;
     private final StateKeeper keeper;
-    private final FailureKeeper failures;
+    final FailureKeeper failures;
     private final ReportInbox inbox;
     private final LongSupplier clockMillis;
 
@@ -112,7 +112,7 @@ public final class TaskApplier {
     public TaskApplier(LogApplier logApplier, SnapshotTasks snapshots, ReportInbox inbox, LongSupplier clockMillis) {
         this.logApplier = logApplier;
         this.snapshots = snapshots;
-        this.keeper = snapshots.keeper();
+        this.keeper = snapshots.keeper;
         this.failures = new FailureKeeper(logApplier, keeper, keeper.diskState() != null, inbox);
         this.inbox = inbox;
         this.clockMillis = clockMillis;
@@ -126,10 +126,6 @@ public final class TaskApplier {
     /** Returns the state on disk, or null if the state is in memory. */
     public @Nullable DiskState diskState() {
         return keeper.diskState();
-    }
-
-    FailureKeeper failures() {
-        return failures;
     }
 
     /** Sets the cluster. Any thread may call this, before the first slot. */

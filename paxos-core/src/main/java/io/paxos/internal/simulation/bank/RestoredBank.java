@@ -200,7 +200,7 @@ final class RestoredBank implements CourierPorts {
             this.session = session;
             // After the backup's time, the old cluster has another history. So nothing is compared with it.
             this.counts = new KeyCounts(new KeyHistories((property, text) -> {}, true), old.name());
-            this.rules = new GroupRules(this, old.name(), old.config().exchangeLimits());
+            this.rules = new GroupRules(this, old.name(), old.config().exchangeLimits);
             this.applier = new LogApplier(this, rules, session, 1, StateDigest.EVERY_SLOTS);
         }
 

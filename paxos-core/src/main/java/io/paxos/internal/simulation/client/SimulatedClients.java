@@ -87,12 +87,12 @@ public final class SimulatedClients<I, O> {
         this.operationsLeft = config.operations();
         // Spread the operations over the period in which faults are injected. The factor 2 is needed because a pause
         // averages half of this maximum.
-        this.pauseMicrosMax = Math.max(1, 2 * config.faultPhaseMicros() * config.clients() / config.operations());
+        this.pauseMicrosMax = Math.max(1, 2 * config.faultPhaseMicros() * config.clients / config.operations());
         cluster.recorder().setExecutionListener(this::onExecuted);
     }
 
     public void start() {
-        for (int client = 1; client <= config.clients(); client++) {
+        for (int client = 1; client <= config.clients; client++) {
             scheduleNext(client);
         }
     }
@@ -102,7 +102,7 @@ public final class SimulatedClients<I, O> {
         faultsEnded = true;
         silenceIdleSessions();
         pauseMicrosMax = Math.min(pauseMicrosMax, PAUSE_AFTER_FAULTS_MICROS_MAX);
-        operationsLeft = Math.max(operationsLeft, config.clients());
+        operationsLeft = Math.max(operationsLeft, config.clients);
         long earlierOperation = lastOperation;
         // All clients may be in a long pause, which would count as a lack of progress.
         scheduler.after(1_000 * config.electionTimeoutMaxMillis(), () -> {
@@ -175,11 +175,11 @@ public final class SimulatedClients<I, O> {
                     pauseMicrosMax = Math.max(pauseMicrosMax, PAUSE_AFTER_FAULTS_MICROS_MAX);
                 }
             }
-            if (!config.isOpenLoop()) {
+            if (!config.openLoop) {
                 scheduleNext(client);
             }
         });
-        if (config.isOpenLoop()) {
+        if (config.openLoop) {
             scheduleNext(client);
         }
     }
@@ -221,7 +221,7 @@ public final class SimulatedClients<I, O> {
         if (relayed != null && !isExtra && relayed.trySubmit(payload, timeoutMillis, completion)) {
             return;
         }
-        if (config.hasRemoteClients() && client % 2 == 0) {
+        if (config.hasRemoteClients && client % 2 == 0) {
             remoteSessions.computeIfAbsent(client, each -> newSession()).submit(payload, timeoutMillis, completion);
         } else {
             node.submit(payload, timeoutMillis, completion::accept);

@@ -135,7 +135,7 @@ public final class SimulatedReads<I, O> {
         this.workload = workload;
         this.history = history;
         this.random = random;
-        this.highestSlotByReader = new long[cluster.config().readers()];
+        this.highestSlotByReader = new long[cluster.config().readers];
     }
 
     /** Lets hosts relay some of the reads. */

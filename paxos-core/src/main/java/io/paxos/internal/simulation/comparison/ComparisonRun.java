@@ -69,7 +69,7 @@ public final class ComparisonRun {
         this.cluster = new SimulatedCluster(scheduler, recorder, config, ComparedLogNode.WORKLOAD::newStateMachine);
         cluster.network().setRegions(regions);
         var members = cluster.nodes().stream().map(SimulatedNode::member).toList();
-        Membership membership = new Membership(1, members, List.of(), config.quorums(), config.alpha());
+        Membership membership = new Membership(1, members, List.of(), config.quorums, config.alpha());
         recorder.record(new TraceEvent.RunBegan(0, membership, config.electionTimeoutMaxMillis(), config.bounds()));
         this.nodes = switch (variant) {
             case MULTI, FLEXIBLE ->

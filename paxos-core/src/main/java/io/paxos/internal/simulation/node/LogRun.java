@@ -88,7 +88,7 @@ public final class LogRun<S, I, O> {
         }
         this.cluster = new SimulatedCluster(scheduler, recorder, config, machines);
         if (overrides.commitTime()) {
-            boolean hasMajority = config.voters() > 1 && !config.has(FaultClass.MEMBERSHIP);
+            boolean hasMajority = config.voterCount > 1 && !config.has(FaultClass.MEMBERSHIP);
             cluster.setWallClocks(new WallClocks(scheduler, config, hasMajority, true));
         }
         this.clients = new SimulatedClients<>(cluster, workload);

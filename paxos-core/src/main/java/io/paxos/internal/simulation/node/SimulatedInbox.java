@@ -99,7 +99,7 @@ final class SimulatedInbox implements Transport.Receiver, HostTicks.TimedTask {
 
     /** Queues a frame. Returns the reason if it is dropped, or null. */
     TraceEvent.@Nullable Loss admit(Frame frame, int bytes) {
-        if ((frameBytes > 0 && frameBytes + bytes > config.inboxBytesMax())
+        if ((frameBytes > 0 && frameBytes + bytes > config.inboxBytesMax)
                 || environment.limits().refuses(frame.message())) {
             droppedFrames++;
             return TraceEvent.Loss.INBOX_FULL;

@@ -141,7 +141,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         this.scheduler = cluster.scheduler();
         RunConfig config = cluster.config();
         DurableState recovered = journal.recovered();
-        this.limiter = new SubmissionLimiter(config.submittedCommandsMax(), config.submittedBytesMax());
+        this.limiter = new SubmissionLimiter(config.submittedCommandsMax, config.submittedBytesMax);
         this.release = cluster.hasExchange() || cluster.upgrades().automaticReleaseMax() > 0
                 ? new SimulatedRelease(0) // It would take the replies of the exchange for marked results.
                 : SimulatedRelease.draw(scheduler, node.id(), recovered.boot());
@@ -190,7 +190,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
     }
 
     private static GroupRules rulesOf(Application machine, SimulatedCluster cluster) {
-        return new GroupRules(machine, cluster.name(), cluster.config().exchangeLimits());
+        return new GroupRules(machine, cluster.name(), cluster.config().exchangeLimits);
     }
 
     private static NodeWorkers assemble(

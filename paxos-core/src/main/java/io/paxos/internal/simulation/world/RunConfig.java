@@ -51,25 +51,40 @@ public final class RunConfig {
 
     private final SimulationOptions options;
     private final Set<FaultClass> faults;
-    private final int voterCount;
-    private final int learners;
-    private final int spareNodes;
-    private final QuorumSystem quorums;
+
+    /** The number of voters. They have the lowest node ids. */
+    public final int voterCount;
+
+    /** The number of learners. Their ids follow those of the voters. */
+    public final int learners;
+
+    /** The number of nodes that wait to be added. Their ids follow those of the learners. */
+    public final int spareNodes;
+
+    public final QuorumSystem quorums;
     private final int alpha;
     private final DriverOptions driverOptions;
-    private final int segmentBytesMax;
+    public final int segmentBytesMax;
     final boolean encodesFrames;
     private final long[] drifts;
     private final long[] clockOrigins;
-    private final int submittedCommandsMax;
-    private final long submittedBytesMax;
-    private final long inboxBytesMax;
+    public final int submittedCommandsMax;
+    public final long submittedBytesMax;
+    public final long inboxBytesMax;
     private final long iterationMicros;
-    private final int clients;
-    private final boolean openLoop;
+    public final int clients;
+
+    /** Whether clients submit operations without waiting for earlier outcomes. */
+    public final boolean openLoop;
+
     private final boolean restartsAllNodes;
-    private final boolean hasRemoteClients;
-    private final int readers;
+
+    /** Whether every second client is remote and has its own session. */
+    public final boolean hasRemoteClients;
+
+    /** The number of clients that only query. */
+    public final int readers;
+
     private final LeaseTerms leases;
     private final NodeId witness;
 
@@ -79,7 +94,7 @@ public final class RunConfig {
     private final PreferredLeaders preferredLeaders;
     final Function<SimulatedCluster, Upgrades> upgrades;
     private final LogRetention retention;
-    private final ExchangeLimits exchangeLimits;
+    public final ExchangeLimits exchangeLimits;
 
     /** @param separateRandom decides snapshot faults and membership changes, without affecting the other choices */
     public RunConfig(
@@ -157,7 +172,9 @@ public final class RunConfig {
         this.preferredLeaders =
                 has(FaultClass.PREFERRED_LEADERS) ? drawPreferredLeaders(separateRandom) : PreferredLeaders.NONE;
         this.retention = has(FaultClass.LOG_READERS) ? drawRetention(separateRandom) : LogRetention.DEFAULT;
-        if (has(FaultClass.SNAPSHOTS) && !retention.isLogTheState() && draws.isOn(FaultClass.STORES_ON_DISK, separateRandom.nextInt(4) == 0)) {
+        if (has(FaultClass.SNAPSHOTS)
+                && !retention.isLogTheState()
+                && draws.isOn(FaultClass.STORES_ON_DISK, separateRandom.nextInt(4) == 0)) {
             faults.add(FaultClass.STORES_ON_DISK);
         }
         this.leases = withLocalReaders(terms, draws, separateRandom);
@@ -179,10 +196,6 @@ public final class RunConfig {
 
     public boolean hasTinyLimits() {
         return !exchangeLimits.equals(ExchangeLimits.STANDARD);
-    }
-
-    public ExchangeLimits exchangeLimits() {
-        return exchangeLimits;
     }
 
     /** Makes most nodes local readers, if the run has any. */
@@ -312,27 +325,8 @@ public final class RunConfig {
         return options.faults().possible().contains(fault);
     }
 
-    /** Returns the number of voters. They have the lowest node ids. */
-    public int voters() {
-        return voterCount;
-    }
-
-    /** Returns the number of learners. Their ids follow those of the voters. */
-    public int learners() {
-        return learners;
-    }
-
     public boolean allowsFlexibleQuorums() {
         return options.flexibleQuorums();
-    }
-
-    public QuorumSystem quorums() {
-        return quorums;
-    }
-
-    /** Returns the number of nodes that wait to be added. Their ids follow those of the learners. */
-    public int spareNodes() {
-        return spareNodes;
     }
 
     /** Returns how many slots beyond the commit index a leader may propose. */
@@ -344,17 +338,8 @@ public final class RunConfig {
         return driverOptions.with(leases, retention, preferredLeaders);
     }
 
-    /** Returns the number of clients that only query. */
-    public int readers() {
-        return readers;
-    }
-
     public long electionTimeoutMaxMillis() {
         return driverOptions.timing().electionTimeoutMaxMillis();
-    }
-
-    public int segmentBytesMax() {
-        return segmentBytesMax;
     }
 
     public long driftPartsPerMillion(int nodeNumber) {
@@ -368,18 +353,6 @@ public final class RunConfig {
 
     long clockOriginMicros(int nodeNumber) {
         return clockOrigins[(nodeNumber - 1) % clockOrigins.length];
-    }
-
-    public int submittedCommandsMax() {
-        return submittedCommandsMax;
-    }
-
-    public long submittedBytesMax() {
-        return submittedBytesMax;
-    }
-
-    public long inboxBytesMax() {
-        return inboxBytesMax;
     }
 
     /**
@@ -396,20 +369,6 @@ public final class RunConfig {
 
     public long slowForceMicrosMax() {
         return 2_000 * electionTimeoutMaxMillis();
-    }
-
-    public int clients() {
-        return clients;
-    }
-
-    /** Returns whether clients submit operations without waiting for earlier outcomes. */
-    public boolean isOpenLoop() {
-        return openLoop;
-    }
-
-    /** Returns whether every second client is remote and has its own session. */
-    public boolean hasRemoteClients() {
-        return hasRemoteClients;
     }
 
     /** Returns whether the run ends with a power loss and restart of all nodes. */

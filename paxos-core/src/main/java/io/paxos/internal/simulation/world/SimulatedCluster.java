@@ -60,7 +60,7 @@ public final class SimulatedCluster {
             EventRecorder recorder,
             RunConfig config,
             Supplier<? extends StateMachine> stateMachines) {
-        this(scheduler, recorder, config, stateMachines, NAME, planOf(config), config.spareNodes());
+        this(scheduler, recorder, config, stateMachines, NAME, planOf(config), config.spareNodes);
     }
 
     /** Creates a cluster with another name and other members than the configuration has drawn. */
@@ -81,7 +81,7 @@ public final class SimulatedCluster {
         this.stateMachines = stateMachines;
         this.upgrades = config.upgrades.apply(this);
         this.driverOptions = config.driverOptions().withAutomaticReleaseMax(upgrades.automaticReleaseMax());
-        this.journalOptions = new JournalOptions(config.segmentBytesMax(), config.segmentBytesMax() <= 64 << 10);
+        this.journalOptions = new JournalOptions(config.segmentBytesMax, config.segmentBytesMax <= 64 << 10);
         for (NodeId id : firstIds(plan.voters().size() + plan.learners().size() + spareNodes)) {
             long drift = config.driftPartsPerMillion(id.number());
             SimulatedClock clock = new SimulatedClock(config.clockOriginMicros(id.number()), drift);
@@ -93,11 +93,11 @@ public final class SimulatedCluster {
     }
 
     private static FoundingPlan planOf(RunConfig config) {
-        List<NodeId> ids = firstIds(config.voters() + config.learners());
+        List<NodeId> ids = firstIds(config.voterCount + config.learners);
         return new FoundingPlan(
-                ids.subList(0, config.voters()),
-                ids.subList(config.voters(), ids.size()),
-                config.quorums(),
+                ids.subList(0, config.voterCount),
+                ids.subList(config.voterCount, ids.size()),
+                config.quorums,
                 config.alpha());
     }
 

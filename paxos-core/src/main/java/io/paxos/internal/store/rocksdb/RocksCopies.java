@@ -32,7 +32,7 @@ final class RocksCopies {
     /** Reads all blocks of a closed store. */
     static void verify(Path directory) throws RocksDBException {
         try (RocksSettings settings = verificationSettings();
-                RocksDB copy = RocksDB.openReadOnly(settings.options(), directory.toString())) {
+                RocksDB copy = RocksDB.openReadOnly(settings.options, directory.toString())) {
             copy.verifyChecksum();
         }
     }

@@ -29,7 +29,7 @@ final class RocksDamage {
     /** If an earlier process has found damage, reads all blocks. The store may have been repaired since. */
     void verifyIfMarked(RocksSettings settings) throws IOException {
         if (Files.exists(directory.resolve(FILE))) {
-            try (RocksDB db = RocksDB.openReadOnly(settings.options(), directory.toString())) {
+            try (RocksDB db = RocksDB.openReadOnly(settings.options, directory.toString())) {
                 db.verifyChecksum();
             } catch (RocksDBException damage) {
                 throw refusal(damage);

@@ -26,7 +26,7 @@ final class RocksSettings implements AutoCloseable {
     private final TablePropertiesCollectorFactory tombstones =
             TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                     DELETION_WINDOW_ROWS, DELETIONS_MAX, 0.5);
-    private final Options options = new Options();
+    final Options options = new Options();
 
     RocksSettings(RocksMemory memory) {
         // Indexes and filters grow with the keys. They are partitioned, so that they can share the bounded cache.
@@ -51,10 +51,6 @@ final class RocksSettings implements AutoCloseable {
                 .setKeepLogFileNum(4)
                 .setStatsDumpPeriodSec(0);
         options.setMaxBgErrorResumeCount(0); // a storage error must stop the node
-    }
-
-    Options options() {
-        return options;
     }
 
     @Override

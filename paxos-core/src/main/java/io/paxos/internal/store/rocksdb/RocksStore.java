@@ -77,7 +77,7 @@ public final class RocksStore {
             return;
         }
         try (RocksSettings settings = new RocksSettings(memory);
-                RocksDB db = RocksDB.open(settings.options().setCreateIfMissing(true), directory.toString());
+                RocksDB db = RocksDB.open(settings.options.setCreateIfMissing(true), directory.toString());
                 WriteOptions writes = new WriteOptions().setDisableWAL(true)) {
             db.put(writes, row, value);
             flush(db);
@@ -91,7 +91,7 @@ public final class RocksStore {
      */
     public byte @Nullable [] peek(Path directory, byte[] row) throws IOException {
         try (RocksSettings settings = new RocksSettings(memory);
-                RocksDB db = RocksDB.openReadOnly(settings.options(), directory.toString())) {
+                RocksDB db = RocksDB.openReadOnly(settings.options, directory.toString())) {
             return db.get(row);
         } catch (RocksDBException failed) {
             throw failure(failed);
@@ -102,7 +102,7 @@ public final class RocksStore {
     public static void visitClosed(Path directory, byte[] first, byte[] end, BiConsumer<byte[], byte[]> visitor)
             throws IOException {
         try (RocksSettings settings = RocksCopies.verificationSettings();
-                RocksDB db = RocksDB.openReadOnly(settings.options(), directory.toString());
+                RocksDB db = RocksDB.openReadOnly(settings.options, directory.toString());
                 Slice bound = new Slice(end);
                 ReadOptions reads = new ReadOptions().setIterateUpperBound(bound);
                 RocksIterator rows = db.newIterator(reads)) {
@@ -121,7 +121,7 @@ public final class RocksStore {
         try {
             RocksDamage damage = new RocksDamage(directory);
             damage.verifyIfMarked(settings);
-            RocksDB db = RocksDB.open(settings.options(), directory.toString());
+            RocksDB db = RocksDB.open(settings.options, directory.toString());
             WriteOptions writes = new WriteOptions().setDisableWAL(true);
             handles = new Handles(settings, db, new ReadOptions(), writes, newCompactionOptions(), directory, damage);
         } catch (RocksDBException failed) {

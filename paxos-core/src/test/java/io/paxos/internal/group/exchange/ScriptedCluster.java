@@ -88,7 +88,7 @@ final class ScriptedCluster {
 
     /** Replaces a group with a copy of a backup. Its new slots follow all earlier ones. */
     void restore(int number, ScriptedGroup backup) {
-        var tables = ExchangeTables.readSection(ByteBuffer.wrap(backup.tables.encodeSection()), backup.tables.limits());
+        var tables = ExchangeTables.readSection(ByteBuffer.wrap(backup.tables.encodeSection()), backup.tables.limits);
         long slot = Math.max(group(number).slot, backup.slot) + 1_000;
         add(number, tables, group(number).range.owned());
         group(number).slot = slot;

@@ -53,7 +53,7 @@ final class ScriptedGroup implements ExchangeMachine {
             tables.upgrade();
         }
         byte[] result = tables.apply(new Position(++slot, 0), ExchangeCodec.decode(logged), this);
-        tables = ExchangeTables.readSection(ByteBuffer.wrap(tables.encodeSection()), tables.limits());
+        tables = ExchangeTables.readSection(ByteBuffer.wrap(tables.encodeSection()), tables.limits);
         return result;
     }
 

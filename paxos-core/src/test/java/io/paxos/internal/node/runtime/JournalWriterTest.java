@@ -177,7 +177,7 @@ class JournalWriterTest {
         thread.start();
         Thread lent = lentThatHangs();
         // Block long enough to use up even the highest latency score.
-        assertFalse(stop.requestedLatch().await(LatencyTracker.SCORE_MAX, TimeUnit.MILLISECONDS));
+        assertFalse(stop.requestedLatch.await(LatencyTracker.SCORE_MAX, TimeUnit.MILLISECONDS));
         resumed.complete(null);
         lent.join();
         assertSame(thread, turn(1, true));

@@ -47,6 +47,6 @@ class NodeShutdownTest {
                 "stop", new CoreWatchdog(stop, NodeTicks.ALL, 30_000, iterations, () -> {}, shutdown::shutDown), stop);
 
         assertSame(planted, stop.reason().cause());
-        assertEquals(0, stop.endedLatch().getCount());
+        assertEquals(0, stop.endedLatch.getCount());
     }
 }

@@ -96,7 +96,7 @@ class FailureKeeperTest implements Application, TaskApplier.Owner {
     }
 
     private void fail() throws IOException {
-        applier.failures().use(FailurePolicy.WAIT_UNLESS_TEMPORARY);
+        applier.failures.use(FailurePolicy.WAIT_UNLESS_TEMPORARY);
         run(SoleVoter.slot(1), SoleVoter.slot(2));
         run(FAILING_SLOT);
     }
@@ -138,8 +138,8 @@ class FailureKeeperTest implements Application, TaskApplier.Owner {
     void onlyASnapshotThatIncludesTheFailedSlotIsInstalled() throws IOException {
         fail();
 
-        assertTrue(applier.failures().take(new ApplyTask.Install(new SnapshotId(2, 100, 1), null), this));
-        assertFalse(applier.failures().take(new ApplyTask.Install(new SnapshotId(3, 100, 1), null), this));
+        assertTrue(applier.failures.take(new ApplyTask.Install(new SnapshotId(2, 100, 1), null), this));
+        assertFalse(applier.failures.take(new ApplyTask.Install(new SnapshotId(3, 100, 1), null), this));
     }
 
     @Test
@@ -161,9 +161,9 @@ class FailureKeeperTest implements Application, TaskApplier.Owner {
     @Test
     void aSkipIsKeptUntilItsSlotIsTrimmed() throws IOException {
         run(new ApplyTask.StoreSkips(List.of(SKIP), 0), new ApplyTask.StoreSkips(List.of(), 2));
-        assertEquals(List.of(SKIP), applier.failures().file().skips());
+        assertEquals(List.of(SKIP), applier.failures.file().skips());
 
         run(new ApplyTask.StoreSkips(List.of(), 3));
-        assertEquals(List.of(), applier.failures().file().skips());
+        assertEquals(List.of(), applier.failures.file().skips());
     }
 }

@@ -54,7 +54,7 @@ class OvertakingSnapshotTest {
         source.workers
                 .applier()
                 .run(LongStream.rangeClosed(1, 5).mapToObj(SoleVoter::slot).toList(), () -> false);
-        SnapshotFiles files = source.workers.snapshots().files();
+        SnapshotFiles files = source.workers.snapshots().files;
         SnapshotId id = files.write(FOUNDING, source.workers.applier().state().capture(), WriteThrottle.NONE);
         Value bytes = files.read(new SnapshotReadRequest(1, id, 0, (int) id.bytes()), null)
                 .bytes();

@@ -55,7 +55,7 @@ class StoreRebuildTest implements AutoCloseable {
 
     @Test
     void aFlushFromBeforeTheFailureIsCancelledBecauseReopeningCanLoseItsSlots() throws IOException {
-        node.workers.applier().failures().use(FailurePolicy.WAIT);
+        node.workers.applier().failures.use(FailurePolicy.WAIT);
         node.start();
         node.iterate(driver -> driver.snapshots().takeNow());
         node.applyAll();

@@ -252,7 +252,7 @@ class StoreServingTest {
         node.held.queueSnapshotTask(new SnapshotTask.Receive(partial));
         node.held.queueSnapshotTask(new SnapshotTask.StopReceiving());
         run(KEPT_MILLIS);
-        assertEquals(partial, node.workers.snapshots().files().store().partial());
+        assertEquals(partial, node.workers.snapshots().files.store().partial());
         submit(12);
         run(KEPT_MILLIS);
         assertEquals(List.of(), files.list());

@@ -36,7 +36,7 @@ class InterruptedChangesTest {
 
     @Test
     void theClusterShrinksToOneVoterAndGrowsToSevenWhileNodesCrashAndSessionsRetry() {
-        MembershipScene scene = new MembershipScene(4, config -> config.alpha() == ALPHA && config.hasRemoteClients());
+        MembershipScene scene = new MembershipScene(4, config -> config.alpha() == ALPHA && config.hasRemoteClients);
         SplittableRandom random = new SplittableRandom(5);
         scene.whenever(TraceEvent.MembershipChanged.class::isInstance, () -> {
             SimulatedNode node = scene.cluster.drawNode(random);
@@ -166,7 +166,7 @@ class InterruptedChangesTest {
     void theSlotOfAChangeIsUnreadableOnOneDiskOrOnAllButOne() {
         for (int[] damaged : new int[][] {{1}, {1, 2, 3}}) {
             MembershipScene scene =
-                    new MembershipScene(5, config -> config.alpha() == ALPHA && config.segmentBytesMax() > 1 << 20);
+                    new MembershipScene(5, config -> config.alpha() == ALPHA && config.segmentBytesMax > 1 << 20);
             // The change stays in progress until n5 returns. Only n4, which it removes, always keeps the slot.
             scene.node(5).crash(false);
             IntendedChange change = scene.change().onlyVoters(scene.nodes(1, 5)).forced();

@@ -98,12 +98,12 @@ public final class MembershipScene {
     }
 
     private static boolean isSuitable(RunConfig config) {
-        return config.spareNodes() == 3
-                && config.learners() == 0
-                && config.quorums() instanceof QuorumSystem.Majority
-                && config.isOpenLoop()
-                && config.clients() > 1
-                && config.readers() > 0
+        return config.spareNodes == 3
+                && config.learners == 0
+                && config.quorums instanceof QuorumSystem.Majority
+                && config.openLoop
+                && config.clients > 1
+                && config.readers > 0
                 && config.electionTimeoutMaxMillis() < 300;
     }
 

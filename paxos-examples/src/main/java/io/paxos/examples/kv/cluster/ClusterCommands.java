@@ -38,7 +38,7 @@ public record ClusterCommands(ClusterId cluster, ClusterRoutes routes) {
         Function<ClientOptions, byte[]> answer =
                 switch (subcommand) {
                     case "KEYSLOT" -> client -> RespReply.integer(HashSlots.of(arguments.get(1)));
-                    case "MYID" -> client -> RespReply.bulk(idOf(routes.self()));
+                    case "MYID" -> client -> RespReply.bulk(idOf(routes.self));
                     case "INFO" -> client -> client.encodeText(info());
                     case "SLOTS" -> client -> withMasters(masters -> slots(masters, client));
                     case "SHARDS" -> client -> withMasters(masters -> shards(masters, client));
@@ -63,7 +63,7 @@ public record ClusterCommands(ClusterId cluster, ClusterRoutes routes) {
         Map<NodeId, List<GroupLayout>> owned = map.ranges().stream()
                 .collect(Collectors.groupingBy(
                         range -> range.owner().host(), Collectors.mapping(SlotMap.Range::group, Collectors.toList())));
-        return Stream.concat(layout.hosts().stream().map(HostLayout::node), Stream.of(routes.self()))
+        return Stream.concat(layout.hosts().stream().map(HostLayout::node), Stream.of(routes.self))
                 .distinct()
                 .flatMap(node -> routes.addressOf(layout, node).stream()
                         .map(address -> new Master(
@@ -119,7 +119,7 @@ public record ClusterCommands(ClusterId cluster, ClusterRoutes routes) {
         StringBuilder text = new StringBuilder();
         for (Master master : masters) {
             String flags =
-                    master.node.equals(routes.self()) ? "myself,master" : master.isReachable ? "master" : "master,fail";
+                    master.node.equals(routes.self) ? "myself,master" : master.isReachable ? "master" : "master,fail";
             text.append(idOf(master.node) + " " + master.address.host() + ":" + master.address.port() + "@0 " + flags)
                     .append(" - 0 0 " + master.node.number() + (master.isReachable ? " connected" : " disconnected"));
             master.groups.forEach(group -> text.append(" " + group.firstHashSlot() + "-" + lastSlotOf(group)));
@@ -149,7 +149,7 @@ public record ClusterCommands(ClusterId cluster, ClusterRoutes routes) {
                 "cluster_size",
                 masters.stream().filter(master -> !master.groups.isEmpty()).count());
         page.field("cluster_current_epoch", map == null ? 0 : map.layout().revision());
-        page.field("cluster_my_epoch", routes.self().number());
+        page.field("cluster_my_epoch", routes.self.number());
         return page.text();
     }
 

@@ -71,7 +71,7 @@ public final class ClusterRequests {
         this.client = new ClientRouting(map == null ? 0 : map.epoch());
         this.login = login;
         this.retries = new SplitRetries(channel, routes::isPaused, routes::pauseNanosMax);
-        this.crossSlot = routes.isCrossSlot() ? new CrossSlotRequests(routes, channel) : null;
+        this.crossSlot = routes.isCrossSlot ? new CrossSlotRequests(routes, channel) : null;
     }
 
     /** Returns the action, or its rejection. Call it for each request, before the {@link MultiBlock} sees it. */
@@ -307,11 +307,11 @@ public final class ClusterRequests {
         KvReplica replica = routes.replicaFor(range);
         if (replica == null
                 || map.ownsAll()
-                || routes.listsAllGroups()
+                || routes.listsAllGroups
                 || !range.owner().isAgreed()) {
             return replica;
         }
-        if (range.owner().host().equals(routes.self())) {
+        if (range.owner().host().equals(routes.self)) {
             client.onOwnedKey(slot);
         } else if (client.ignoresMap() || replica.isLedBy(range.owner().host())) {
             // If the layout lags behind the group, the client may know more than this host.

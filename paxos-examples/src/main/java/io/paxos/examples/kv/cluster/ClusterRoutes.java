@@ -33,10 +33,13 @@ public final class ClusterRoutes {
 
     static final String STARTING = "LOADING not applied: this host does not know its groups yet, try again";
 
-    private final NodeId self;
+    final NodeId self;
     private final Address ownAddress;
-    private final boolean listsAllGroups;
-    private final boolean isCrossSlot;
+    final boolean listsAllGroups;
+
+    /** Whether this host relays requests instead of redirecting them. */
+    final boolean isCrossSlot;
+
     private volatile @Nullable KvReplicas replicas;
     private volatile @Nullable SlotMap map;
 
@@ -52,19 +55,6 @@ public final class ClusterRoutes {
         replicas = started;
         started.runAtRefresh(this::refresh);
         started.host.advertise(SERVICE, ownAddress.toString());
-    }
-
-    NodeId self() {
-        return self;
-    }
-
-    boolean listsAllGroups() {
-        return listsAllGroups;
-    }
-
-    /** Returns whether this host relays requests instead of redirecting them. */
-    boolean isCrossSlot() {
-        return isCrossSlot;
     }
 
     /** Call it only after {@link #map} has returned a map. */

@@ -45,9 +45,14 @@ final class CrossSlotCommand {
     private final ToIntFunction<byte[]> targetOf;
 
     private final List<KvCommand> parts = new ArrayList<>();
-    private final List<KvCommand> conditions = new ArrayList<>();
+
+    /** The commands that precede the {@link #commands} in a transaction. Each has keys of one hash slot. */
+    final List<KvCommand> conditions = new ArrayList<>();
+
     private final Map<Integer, List<byte[]>> piecesByTarget = new LinkedHashMap<>();
-    private final List<KvCommand> commands = new ArrayList<>();
+
+    /** One command for each hash slot, or for each group of a read. */
+    final List<KvCommand> commands = new ArrayList<>();
 
     /** @throws InvalidArgumentException if a hash slot has too many pieces */
     CrossSlotCommand(KvCommand command) throws InvalidArgumentException {
@@ -123,16 +128,6 @@ final class CrossSlotCommand {
             pieces.add(new KvCommand(operation, part.arguments().subList(first, first + width)));
         }
         return pieces;
-    }
-
-    /** Returns the commands that precede the {@link #commands} in a transaction. Each has keys of one hash slot. */
-    List<KvCommand> conditions() {
-        return conditions;
-    }
-
-    /** Returns one command for each hash slot, or for each group of a read. */
-    List<KvCommand> commands() {
-        return commands;
     }
 
     /** Returns the reply to a read, given the answers to its {@link #commands}. */

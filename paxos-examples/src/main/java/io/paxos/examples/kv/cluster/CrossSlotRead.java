@@ -54,7 +54,7 @@ final class CrossSlotRead {
 
     private CompletableFuture<List<byte[]>> query(CrossSlotCommand divided) {
         PaxosHost<?> host = routes.replicas().host;
-        List<KvCommand> queries = divided.commands();
+        List<KvCommand> queries = divided.commands;
         if (queries.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
@@ -69,7 +69,7 @@ final class CrossSlotRead {
     }
 
     private CompletableFuture<byte[]> checkWatches(CrossSlotCommand divided, List<byte[]> answers) {
-        return submitEach(routes, divided.conditions())
+        return submitEach(routes, divided.conditions)
                 .thenApply(checks -> checks.stream().allMatch(check -> RespReply.numberOf(check) == 1)
                         ? divided.replyTo(answers)
                         : RespReply.nullArray());

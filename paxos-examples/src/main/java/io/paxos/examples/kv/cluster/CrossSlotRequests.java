@@ -88,7 +88,7 @@ final class CrossSlotRequests {
     @Nullable
     KvReplica replicaFor(@Nullable SlotMap map, int slot) {
         GroupLayout group = map == null ? null : map.rangeOf(slot).group();
-        return group == null || GroupOwner.isLeaving(group, routes.self()) ? null : routes.runningVoter(group);
+        return group == null || GroupOwner.isLeaving(group, routes.self) ? null : routes.runningVoter(group);
     }
 
     /**

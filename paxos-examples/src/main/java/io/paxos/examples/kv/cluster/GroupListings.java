@@ -76,7 +76,7 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
     }
 
     private CompletableFuture<byte[]> readGroup(GroupLayout group, KvCommand command, KvLog.ReadGate reader) {
-        return scope.routes().isCrossSlot()
+        return scope.routes().isCrossSlot
                 ? new RelayedListings(scope.routes(), group)
                         .read(command, level, storeRead -> gate.read(() -> reader.read(storeRead)))
                 : readReplica(group, command, (machine, storeRead) -> reader.read(storeRead));
@@ -136,7 +136,7 @@ record GroupListings(ListingScope scope, ReadLevel level, KvLog.ReadGate gate) {
         long first = firstCursorOf(remaining.get(0)) + version;
         long afterGroup = remaining.size() == 1 ? 0 : firstCursorOf(remaining.get(1)) + version;
         ScanPage.Cursors cursors = new ScanPage.Cursors(first, GROUP_BITS + VERSION_BITS, VERSION_BITS, afterGroup);
-        if (scope.routes().isCrossSlot()) {
+        if (scope.routes().isCrossSlot) {
             return new RelayedListings(scope.routes(), remaining.get(0))
                     .scan(cursors, Math.max(cursor, first), command.number(1), command.argument(2), gate);
         }

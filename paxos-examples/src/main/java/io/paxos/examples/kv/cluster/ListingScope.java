@@ -35,7 +35,7 @@ record ListingScope(ClusterRoutes routes, ClientRouting client, UserRight right,
 
     /** Runs a command over its groups, or returns an error. A linearizable one first reads the newest layout. */
     CompletableFuture<byte[]> begin(ReadLevel level, Function<Groups, CompletableFuture<byte[]>> command) {
-        if (routes.listsAllGroups() || !level.equals(ReadLevel.LINEARIZABLE) || routes.map() == null) {
+        if (routes.listsAllGroups || !level.equals(ReadLevel.LINEARIZABLE) || routes.map() == null) {
             return run(routes.refresh(), true, command);
         }
         return routes.confirmLayout()
@@ -60,12 +60,12 @@ record ListingScope(ClusterRoutes routes, ClientRouting client, UserRight right,
         if (allowed.stream().anyMatch(range -> routes.awaitsChild(map, range))) {
             return CompletableFuture.completedFuture(LogErrors.KEY_MOVED);
         }
-        if (routes.listsAllGroups()) {
+        if (routes.listsAllGroups) {
             return command.apply(
                     new Groups(allowed.stream().map(SlotMap.Range::group).toList(), map.backwardSplits()));
         }
         List<GroupLayout> owned = allowed.stream()
-                .filter(range -> range.owner().planned().equals(routes.self()))
+                .filter(range -> range.owner().planned().equals(routes.self))
                 .map(SlotMap.Range::group)
                 .toList();
         if (begins) {
@@ -86,7 +86,7 @@ record ListingScope(ClusterRoutes routes, ClientRouting client, UserRight right,
 
     /** Returns the error for a covered group that has no running voter on this host. */
     String absenceOf(GroupLayout group) {
-        return routes.listsAllGroups() && !group.voters().isEmpty()
+        return routes.listsAllGroups && !group.voters().isEmpty()
                 ? "CLUSTERDOWN not applied: --list-all-groups needs a running voter of group " + group.number()
                         + " on this host"
                 : ClusterRoutes.down(group);

@@ -63,12 +63,12 @@ sealed class RelayedKvLog implements KvLog permits RelayedListings {
             return CompletableFuture.completedFuture(e.reply());
         }
         if (CrossSlotCommand.onlyWatches(command)) { // Each key has its own ticket, so they need no common moment.
-            return CrossSlotRead.submitEach(routes, divided.commands())
+            return CrossSlotRead.submitEach(routes, divided.commands)
                     .thenApply(divided::replyTo)
                     .exceptionally(LogErrors::replyToRead);
         }
-        List<KvCommand> commands = new ArrayList<>(divided.conditions());
-        commands.addAll(divided.commands());
+        List<KvCommand> commands = new ArrayList<>(divided.conditions);
+        commands.addAll(divided.commands);
         KvReplicas replicas = routes.replicas();
         Transaction transaction = replicas.host.transaction();
         for (KvCommand each : commands) {

@@ -131,7 +131,7 @@ public final class NodeBackend implements KvBackend {
             NodeFields.writeRestartHazards(page, running.restartHazards());
             NodeFields.writeCounts(page, running.counts(), running.metrics().figures());
             NodeFields.writeMembers(page, status);
-            log.readCounts().writeTo(page);
+            log.readCounts.writeTo(page);
             NodeFields.writeSnapshots(page, status);
             page.field("snapshot_every_bytes", settings.snapshotEveryBytes());
             page.field("store_bytes", stateMachine.storeBytes());

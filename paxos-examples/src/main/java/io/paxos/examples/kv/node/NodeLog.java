@@ -80,7 +80,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
     private final KvStateMachine stateMachine;
     private final StoreGate storeGate;
-    private final ReadCounts readCounts;
+    final ReadCounts readCounts;
     private final Map<Executor, KvLog> views = new ConcurrentHashMap<>();
     private volatile @Nullable Running running;
     private volatile @Nullable RedisMembers members;
@@ -442,10 +442,6 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(RespReply.error("ERR " + e.getMessage()));
         }
-    }
-
-    ReadCounts readCounts() {
-        return readCounts;
     }
 
     @Override

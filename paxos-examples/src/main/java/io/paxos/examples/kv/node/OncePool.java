@@ -91,7 +91,7 @@ public final class OncePool implements AutoCloseable {
         }
         Key key = new Key(log, call.command().user(), call.command().client());
         OnceSession known = sessions.get(key);
-        OnceName name = known == null ? OnceName.of(key.user(), key.client()) : known.name();
+        OnceName name = known == null ? OnceName.of(key.user(), key.client()) : known.name;
         if (name.isTaken(log.gateway)) { // attaching would end the attachment of the other user
             call.reply().complete(OnceErrors.notOpened(call.command()));
             return;
@@ -125,8 +125,7 @@ public final class OncePool implements AutoCloseable {
         if (isFull()) {
             return OnceErrors.tooManyClients(command);
         }
-        if (userQuota != null
-                && !userQuota.reserve(session.name().user(), session.name().session())) {
+        if (userQuota != null && !userQuota.reserve(session.name.user(), session.name.session())) {
             return OnceErrors.tooManyOfUser(command);
         }
         opening.add(session);

@@ -94,7 +94,7 @@ final class OnceSession implements SessionReceiver {
 
     private static final long RESEND_NANOS = 500_000_000;
 
-    private final OnceName name;
+    final OnceName name;
     private final SessionId id;
     private final long timeoutMillis;
     private final ClientGateway gateway;
@@ -141,10 +141,6 @@ final class OnceSession implements SessionReceiver {
         this.catchUp = catchUp;
         this.admission = admission;
         this.quota = quota;
-    }
-
-    OnceName name() {
-        return name;
     }
 
     void attach() {

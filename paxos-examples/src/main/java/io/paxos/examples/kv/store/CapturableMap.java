@@ -62,7 +62,7 @@ final class CapturableMap {
             // Nothing else here refers to a visited node, so the garbage collector can free it.
             for (MapNode node = unvisited.poll(); node != null; node = unvisited.poll()) {
                 for (int i = 0; i < node.count(); i++) {
-                    if (node.isLeaf()) {
+                    if (node.leaf) {
                         visitor.visit(node.key(i), node.value(i));
                     } else {
                         unvisited.push(node.child(node.count() - 1 - i));
@@ -82,7 +82,7 @@ final class CapturableMap {
 
     byte @Nullable [] get(byte[] key) {
         MapNode node = root;
-        while (!node.isLeaf()) {
+        while (!node.leaf) {
             node = node.child(node.childIndex(key));
         }
         int index = node.search(key);
@@ -106,7 +106,7 @@ final class CapturableMap {
         if (previous != null) {
             delete(writableRoot(), key);
             size--;
-            if (!root.isLeaf() && root.count() == 1) {
+            if (!root.leaf && root.count() == 1) {
                 root = root.child(0);
             }
         }
@@ -120,7 +120,7 @@ final class CapturableMap {
 
     private static boolean visitWhile(MapNode node, BiPredicate<byte[], byte[]> visitor) {
         for (int i = 0; i < node.count(); i++) {
-            if (!(node.isLeaf() ? visitor.test(node.key(i), node.value(i)) : visitWhile(node.child(i), visitor))) {
+            if (!(node.leaf ? visitor.test(node.key(i), node.value(i)) : visitWhile(node.child(i), visitor))) {
                 return false;
             }
         }
@@ -243,7 +243,7 @@ final class CapturableMap {
 
     /** Inserts below a writable node that is not full. Returns the previous value, or null. */
     private byte @Nullable [] insert(MapNode node, byte[] key, byte[] value) {
-        if (node.isLeaf()) {
+        if (node.leaf) {
             return insertIntoLeaf(node, key, value);
         }
         int index = node.childIndex(key);
@@ -272,14 +272,14 @@ final class CapturableMap {
 
     private void split(MapNode parent, int index) {
         MapNode left = writableChild(parent, index);
-        MapNode right = new MapNode(left.isLeaf(), generation);
+        MapNode right = new MapNode(left.leaf, generation);
         left.redistribute(right, left.count() / 2);
         parent.insert(index + 1, right.key(0), right);
     }
 
     /** Deletes an existing key below a writable node. */
     private void delete(MapNode node, byte[] key) {
-        if (node.isLeaf()) {
+        if (node.leaf) {
             node.remove(node.search(key));
             return;
         }

@@ -20,7 +20,7 @@ final class MapNode {
     private static final VarHandle BIG_ENDIAN_LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    private final boolean leaf;
+    final boolean leaf;
     private final long generation;
     private final byte[][] keys;
     private final long[] heads;
@@ -50,10 +50,6 @@ final class MapNode {
         copy.count = count;
         copy.prefixBytes = prefixBytes;
         return copy;
-    }
-
-    boolean isLeaf() {
-        return leaf;
     }
 
     int count() {

@@ -104,7 +104,7 @@ class NodeLogTest {
         String replies = single.ask(Collections.nCopies(200, "GET k").toArray(String[]::new));
 
         assertEquals(String.join(" | ", Collections.nCopies(200, "$60000 V")), replies.replace(value, "V"));
-        assertEquals(200, single.log.readCounts().linearizable.sum());
+        assertEquals(200, single.log.readCounts.linearizable.sum());
     }
 
     @Test
@@ -112,7 +112,7 @@ class NodeLogTest {
         InProcessKvNode alone = start(1, Duration.ofMillis(50));
 
         assertTrue(alone.ask("GET a", "GET b", "TTL c").matches("(-TRYAGAIN [^|]*\\| ){2}-TRYAGAIN [^|]*"));
-        assertEquals(3, alone.log.readCounts().failed.sum());
+        assertEquals(3, alone.log.readCounts.failed.sum());
     }
 
     private static long appliedSlot(InProcessKvNode member) {
@@ -179,10 +179,7 @@ class NodeLogTest {
         assertEquals("+OK | $1 v", first.ask("readonly maxage 600000", "GET k"));
         assertTrue(first.ask("READONLY MAXAGE 1", "GET k").startsWith("+OK | -TRYAGAIN"));
         assertTrue(first.ask("READONLY MAXAGE 0").startsWith("-ERR MAXAGE is outside"));
-        assertEquals(
-                0,
-                first.log.readCounts().linearizable.sum()
-                        + first.log.readCounts().local.sum());
+        assertEquals(0, first.log.readCounts.linearizable.sum() + first.log.readCounts.local.sum());
     }
 
     @Test

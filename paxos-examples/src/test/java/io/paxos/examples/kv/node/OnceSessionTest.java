@@ -127,7 +127,7 @@ class OnceSessionTest {
         byte[] opening = SessionUser.named(user)
                 .openingInLog(SessionOpening.at(0, 1, 2, 1_000))
                 .encode();
-        table.judge(new Command(Command.Kind.SESSION_OPEN, session.name().session(), 1, 1, 1, opening), 0);
+        table.judge(new Command(Command.Kind.SESSION_OPEN, session.name.session(), 1, 1, 1, opening), 0);
         return table.applied(Position.FIRST, new byte[0]);
     }
 

@@ -82,14 +82,14 @@ public final class NettyClientEndpoint implements AutoCloseable {
             @Nullable EventLoopGroup sharedGroup)
             throws IOException {
         this.context = context;
-        ClientGateway gateway = context.gateway();
-        EndpointGuard guard = context.guard();
+        ClientGateway gateway = context.gateway;
+        EndpointGuard guard = context.guard;
         String threadName = "paxos-" + gateway.node() + "-clients";
         this.tlsOptional = tlsOptional;
         handshakes = new HandshakeExecutor(threadName);
         EventLoopGroup group = sharedGroup != null
                 ? sharedGroup
-                : EventLoops.newGroup(context.limits().ioThreads(), threadName, sockets.ioHandlers());
+                : EventLoops.newGroup(context.limits.ioThreads(), threadName, sockets.ioHandlers());
         ownGroup = sharedGroup == null ? group : null;
         try {
             server = bind(address, sockets, group, tls);
@@ -113,7 +113,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         int seconds = EndpointLimits.STALL_CHECK_SECONDS;
         Future<?> stallChecks = server.eventLoop()
                 .scheduleWithFixedDelay(context::closeStalledConnections, seconds, seconds, TimeUnit.SECONDS);
-        Future<?> memoryChecks = context.memory().startChecks(server.eventLoop());
+        Future<?> memoryChecks = context.memory.startChecks(server.eventLoop());
         stops.add(() -> stallChecks.cancel(false));
         stops.add(() -> memoryChecks.cancel(false));
         fileTls = tls instanceof EndpointTls fromFiles ? fromFiles : null;
@@ -176,7 +176,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         if (tls != null || address.getAddress().isLoopbackAddress()) {
             return;
         }
-        if (context.guard() != null) {
+        if (context.guard != null) {
             LOG.warn("{}: listening on {} without TLS: passwords travel in clear text", context.name(), address);
         } else {
             LOG.warn(
@@ -215,17 +215,17 @@ public final class NettyClientEndpoint implements AutoCloseable {
 
     /** Returns the bytes that the endpoint holds or has reserved for all clients. */
     public long bufferBytes() {
-        return context.memory().bytes();
+        return context.memory.bytes();
     }
 
     /** Returns the effective {@link NettyClientEndpointBuilder#bufferBytesMax}. */
     public long bufferBytesMax() {
-        return context.memory().bytesMax();
+        return context.memory.bytesMax();
     }
 
     /** Returns how many clients the endpoint has closed because memory was short. */
     public long clientsClosedForMemory() {
-        return context.memory().closedClients();
+        return context.memory.closedClients();
     }
 
     /**
@@ -247,7 +247,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
             EventLoops.awaitClosed(acceptedChannels, CLOSE_SECONDS_MAX);
         }
         handshakes.shutDown();
-        Optional.ofNullable(context.guard()).ifPresent(EndpointGuard::shutDown);
+        Optional.ofNullable(context.guard).ifPresent(EndpointGuard::shutDown);
         EventLoopGroup loops = ownGroup;
         if (loops != null) {
             EventLoops.shutDown(loops, CLOSE_SECONDS_MAX);
@@ -270,7 +270,6 @@ public final class NettyClientEndpoint implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "endpoint for clients of " + context.gateway().node() + " on " + localAddress() + ", "
-                + context.limits();
+        return "endpoint for clients of " + context.gateway.node() + " on " + localAddress() + ", " + context.limits;
     }
 }

@@ -162,7 +162,7 @@ public final class NodeSession {
 
     /** Returns the chunk as the leader must get it. See {@link WitnessGate}. */
     List<Command> forLeader(List<Command> chunk) {
-        return commands.witnessGate().isFull() ? WitnessGate.vouchFor(chunk) : chunk;
+        return commands.witnessGate.isFull() ? WitnessGate.vouchFor(chunk) : chunk;
     }
 
     /** Defers the probe of a timeout while the link to the leader may still carry a large first copy. */
@@ -325,14 +325,14 @@ public final class NodeSession {
     }
 
     private CommandOutcome refusalOfWaiting() {
-        if (leaderTakesCommands && commands.witnessGate().isFull()) {
+        if (leaderTakesCommands && commands.witnessGate.isFull()) {
             return NodeOutcomes.WITNESS_FULL;
         }
         return leaderWasOverloaded ? NodeOutcomes.OVERLOADED : NodeOutcomes.NO_LEADER;
     }
 
     public void setWitnessFull(boolean isFull) {
-        commands.witnessGate().setFull(isFull);
+        commands.witnessGate.setFull(isFull);
     }
 
     public void setReleases(MemberReleases releases) {

@@ -39,7 +39,7 @@ final class OwnCommands {
     private final long boot;
     private final SubmissionLimiter limiter;
 
-    private final WitnessGate witnessGate = new WitnessGate();
+    final WitnessGate witnessGate = new WitnessGate();
     private MemberReleases releases = MemberReleases.NONE;
 
     /** The callers' commands that are not yet passed to the core, in submission order. */
@@ -168,10 +168,6 @@ final class OwnCommands {
         pending.sequence = nextSequence++;
         sent.addLast(pending);
         return commandOf(pending);
-    }
-
-    WitnessGate witnessGate() {
-        return witnessGate;
     }
 
     void setReleases(MemberReleases latest) {

@@ -176,7 +176,7 @@ public final class FailureRecovery {
         skips.onStored(all);
         if (incident == null
                 || stage == Stage.REBUILDING
-                || !skips.isStored(incident.failure().skip())) {
+                || !skips.isStored(incident.failure.skip())) {
             return;
         }
         if (stage == Stage.RESTARTED) {
@@ -184,7 +184,7 @@ public final class FailureRecovery {
             return;
         }
         stage = Stage.REBUILDING;
-        view = new FailureView(incident.failure(), "The command is skipped, and this node rebuilds its state", false);
+        view = new FailureView(incident.failure, "The command is skipped, and this node rebuilds its state", false);
         proposer.onSkipped(parts.clock.iterationMillis());
         send(new ApplyTask.Rewind());
     }
@@ -193,13 +193,13 @@ public final class FailureRecovery {
     public void onRebuiltUpTo(long slot) {
         awaitsStep = false;
         rebuiltSlot = slot;
-        if (incident != null && slot == incident.failure().slot() - 1) {
+        if (incident != null && slot == incident.failure.slot() - 1) {
             end();
         }
     }
 
     public void onSnapshotInstalled(long slot) {
-        if (incident != null && slot >= incident.failure().slot()) {
+        if (incident != null && slot >= incident.failure.slot()) {
             proposer.end(Result.UNKNOWN, "this node has received a state from after the command");
             end();
         }
@@ -207,7 +207,7 @@ public final class FailureRecovery {
 
     /** Handles an operator's request. A repetition of a request that has succeeded succeeds too. */
     public void skip(SkipRequest request) {
-        ApplyFailure failure = incident == null ? null : incident.failure();
+        ApplyFailure failure = incident == null ? null : incident.failure;
         boolean waits = stage == Stage.FAILED;
         // Several checks can share a position, so a stored skip there may be that of another one.
         boolean mayBeOpen = failure != null
@@ -236,7 +236,7 @@ public final class FailureRecovery {
         }
         boolean rebuilds = stage == Stage.REBUILDING;
         long first = 1 + (rebuilds ? rebuiltSlot : incident.lastSlot());
-        long last = rebuilds ? incident.failure().slot() - 1 : parts.feed.knownChosen();
+        long last = rebuilds ? incident.failure.slot() - 1 : parts.feed.knownChosen();
         if (first <= last && first > floor.getAsLong()) {
             last = Math.min(last, first + options.limits().pageSlotsMax() - 1);
             read = new JournalRead(
@@ -290,7 +290,7 @@ public final class FailureRecovery {
 
     /** Submits this member's notice from time to time. Returns whether the log holds it. */
     private boolean publish(FailureNotice.Kind kind, Incident open) {
-        Skip call = open.failure().skip();
+        Skip call = open.failure.skip();
         var notice = new FailureNotice(kind, parts.self, boot, new Skip(call.position(), call.check(), ""));
         boolean isChosen = open.contains(notice);
         if (!isChosen && maySubmit(noticeAtMillis)) {
@@ -310,7 +310,7 @@ public final class FailureRecovery {
     }
 
     private void compareWithOthers(Incident open, MembershipHistory members, long nowMillis) {
-        ApplyFailure failure = open.failure();
+        ApplyFailure failure = open.failure;
         if (nowMillis >= pollAtMillis) {
             pollAtMillis = nowMillis + pollMillis;
             duties.askMembers();
@@ -348,7 +348,7 @@ public final class FailureRecovery {
         }
         return (reasons.isEmpty() ? "All voters have failed there" : "However, " + String.join("; ", reasons))
                 + ". Keep all directories. Start a corrected build, or run `command skip "
-                + open.failure().position() + " " + open.failure().checksumText()
+                + open.failure.position() + " " + open.failure.checksumText()
                 + "`. See docs/one-log/failed-commands.md";
     }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** What the log after a failed call and the other members report about it. Judges whether it may be skipped. */
 final class Incident {
 
-    private final ApplyFailure failure;
+    final ApplyFailure failure;
     private final Map<MemberId, FailureNotice> notices = new LinkedHashMap<>();
 
     /** The members that have passed the slot, with the applied slot that first showed it. */
@@ -40,10 +40,6 @@ final class Incident {
     Incident(ApplyFailure failure) {
         this.failure = failure;
         this.lastSlot = failure.slot();
-    }
-
-    ApplyFailure failure() {
-        return failure;
     }
 
     /** Returns the last slot that {@link #read} has seen. */

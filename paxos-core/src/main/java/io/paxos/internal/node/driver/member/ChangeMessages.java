@@ -143,7 +143,7 @@ final class ChangeMessages {
 
     /** Explains the leader's answer to the request for {@code next}. */
     static Open deferred(Message.ChangeAnswer answer, Membership next, MemberTable table, KnownMembers members) {
-        ProgressReports reports = members.reports();
+        ProgressReports reports = members.reports;
         return switch (answer.reason()) {
             case NO_LEADER -> NO_LEADER;
             case OTHER_VERSION, CHANGE_IN_PROGRESS -> notChosen(next);

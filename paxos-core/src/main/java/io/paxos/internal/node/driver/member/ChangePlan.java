@@ -30,9 +30,14 @@ final class ChangePlan {
     private final Set<NodeId> voters = new TreeSet<>();
     private final Set<NodeId> learners = new TreeSet<>();
     private final Set<NodeId> replacedVoters = new TreeSet<>();
-    private final Map<NodeId, String> addresses = new TreeMap<>();
+
+    /** The addresses that the request names. */
+    final Map<NodeId, String> addresses = new TreeMap<>();
+
     private final Map<NodeId, Boolean> addedAsWitness = new TreeMap<>();
-    private final @Nullable Membership learnerStep;
+
+    /** The membership of the learner step, or null if the change needs none. */
+    final @Nullable Membership learnerStep;
 
     /** @throws IllegalArgumentException if the edits are invalid for the base; the message is for the operator */
     ChangePlan(MembershipEdits request, Membership base) {
@@ -99,19 +104,8 @@ final class ChangePlan {
         checkArgument(!isResult(base), "version " + base.version() + " already has these members and quorums");
     }
 
-    /** Returns the membership of the learner step, or null if the change needs none. */
-    @Nullable
-    Membership learnerStep() {
-        return learnerStep;
-    }
-
     long finalVersion() {
         return base.version() + (learnerStep == null ? 1 : 2);
-    }
-
-    /** Returns the addresses that the request names. */
-    Map<NodeId, String> addresses() {
-        return addresses;
     }
 
     /** Returns the nodes that become voters, including voters that replace a lost data directory. */

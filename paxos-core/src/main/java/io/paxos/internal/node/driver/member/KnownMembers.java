@@ -46,7 +46,7 @@ public final class KnownMembers {
     private final FrameFilter filter;
     private final SnapshotCoordinator snapshots;
     private final DivergenceDetector divergenceDetector;
-    private final ProgressReports reports;
+    final ProgressReports reports;
     private final KnownAddresses exchange;
     private final MemberStates states;
     private @Nullable MembershipHistory history;
@@ -299,10 +299,6 @@ public final class KnownMembers {
     /** Returns the chosen memberships. Requires a stored founding, which every leader has. */
     public MembershipHistory history() {
         return Objects.requireNonNull(history);
-    }
-
-    ProgressReports reports() {
-        return reports;
     }
 
     MemberReleases releases() {

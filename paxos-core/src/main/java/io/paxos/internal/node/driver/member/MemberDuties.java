@@ -140,7 +140,7 @@ public final class MemberDuties {
         } else if (message instanceof Message.WitnessState state) {
             snapshots.witnessLog().onState(from, state);
         } else if (message instanceof Message.DurableProgress progress) {
-            members.reports().add(from, progress, feed.knownChosen());
+            members.reports.add(from, progress, feed.knownChosen());
             snapshots.witnessLog().onProgress(from, progress);
             Message counted =
                     leaderMonitor.isSelfElected() ? futureVoters.discount(from, progress, members.history()) : progress;

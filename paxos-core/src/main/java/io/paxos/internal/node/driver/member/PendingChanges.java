@@ -164,7 +164,7 @@ public final class PendingChanges {
 
     private ChangeOutcome followPlan(Waiting change, ChangePlan plan, MemberTable table) {
         Membership current = table.history().current();
-        Membership learnerStep = plan.learnerStep();
+        Membership learnerStep = plan.learnerStep;
         if (learnerStep != null) {
             ChosenMembership chosenStep = table.version(learnerStep.version());
             if (chosenStep == null) {
@@ -203,13 +203,13 @@ public final class PendingChanges {
         }
         boolean mayCorrect = parts.clock.iterationMillis() - change.startMillis >= timing.electionTimeoutMinMillis();
         NodeId withoutAddress = null;
-        for (Map.Entry<NodeId, String> wanted : plan.addresses().entrySet()) {
+        for (Map.Entry<NodeId, String> wanted : plan.addresses.entrySet()) {
             NodeId node = wanted.getKey();
             String stored = table.addressOf(node).member();
             if (!table.isMember(node) || stored.equals(wanted.getValue())) {
                 continue;
             }
-            boolean silent = mayCorrect && members.reports().memberAnsweringSince(node, change.startMillis) == null;
+            boolean silent = mayCorrect && members.reports.memberAnsweringSince(node, change.startMillis) == null;
             if (stored.isEmpty() || (silent && change.correctedAddresses.add(node))) {
                 parts.session.submitAddress(node, new NodeAddress(wanted.getValue(), ""));
             }
@@ -232,7 +232,7 @@ public final class PendingChanges {
                 return ChangeMessages.olderRelease(node, reported, agreed);
             }
             // Ignore answers from before this request, because the operator may have wiped the node's directory since.
-            MemberId voter = members.reports().memberAnsweringSince(node, change.startMillis);
+            MemberId voter = members.reports.memberAnsweringSince(node, change.startMillis);
             if (voter == null || !change.request.allowsAsVoter(voter)) {
                 return ChangeMessages.unreachable(node, table, members);
             }
@@ -280,7 +280,7 @@ public final class PendingChanges {
 
     private Open incomplete(MemberTable table) {
         return ChangeMessages.incomplete(
-                table.history(), members.reports(), members.wipedVoters(), parts.feed.knownChosen());
+                table.history(), members.reports, members.wipedVoters(), parts.feed.knownChosen());
     }
 
     public void close() {

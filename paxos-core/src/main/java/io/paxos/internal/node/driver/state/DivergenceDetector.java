@@ -118,7 +118,7 @@ public final class DivergenceDetector {
     private void forget(StateDigest oldest) {
         completeAbove = Math.max(completeAbove, oldest.slot());
         Membership membership = membershipOf(oldest.slot());
-        if (membership != null && comparison.rules().answersOldSlots()) {
+        if (membership != null && comparison.rules.answersOldSlots()) {
             awaited.onForgotten(oldest, self, membership);
         }
     }
@@ -148,7 +148,7 @@ public final class DivergenceDetector {
 
     /** Records that this member has trimmed its log up to and including the slot. */
     public void onFloor(long slot) {
-        floor = comparison.rules().answersOldSlots() ? 0 : slot;
+        floor = comparison.rules.answersOldSlots() ? 0 : slot;
     }
 
     /**

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class HashComparison {
 
     private final MemberId self;
-    private final DivergenceRules rules;
+    final DivergenceRules rules;
     private final Consumer<Divergence> report;
     private final Consumer<String> stop;
     private final List<Finding> findings =
@@ -154,10 +154,6 @@ public final class HashComparison {
                 && finding.subject == Subject.RESULTS
                 && slot % StateDigest.EVERY_SLOTS != 0
                 && slot > finding.slot;
-    }
-
-    DivergenceRules rules() {
-        return rules;
     }
 
     private void recordDifference(Finding finding, Divergence difference) {

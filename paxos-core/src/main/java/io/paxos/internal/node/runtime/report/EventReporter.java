@@ -291,10 +291,7 @@ public final class EventReporter {
             refusalLoggedMillis = nowMillis;
             if (refused.membership() != null) {
                 String mismatch = PlanMismatch.ofNewNode(
-                        membershipReporter.self(),
-                        refused.by().node(),
-                        refused.membership(),
-                        membershipReporter.command());
+                        membershipReporter.self, refused.by().node(), refused.membership(), membershipReporter.command);
                 LOG.warn("{}: {}", node, mismatch);
                 return;
             }
@@ -305,7 +302,7 @@ public final class EventReporter {
                     node,
                     refused.by().node(),
                     refused.founding(),
-                    membershipReporter.command());
+                    membershipReporter.command);
         }
     }
 

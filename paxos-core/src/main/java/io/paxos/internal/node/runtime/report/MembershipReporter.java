@@ -27,10 +27,10 @@ public final class MembershipReporter {
     private static final long REPEAT_MILLIS = 10_000;
 
     private final String node;
-    private final NodeId self;
+    final NodeId self;
 
     /** The operator's command that changes this node's membership. */
-    private final String command;
+    final String command;
 
     /** Logs what an operator must do. A host manages its replicas itself, so they log nothing here. */
     private final Logger advice;
@@ -56,11 +56,6 @@ public final class MembershipReporter {
         this.version = stored == null ? 1 : stored.current().version();
         this.changeComplete = stored == null || stored.isComplete();
         this.nextReminderMillis = stored == null ? 0 : REPEAT_MILLIS;
-    }
-
-    /** Returns the operator's command that changes this node's membership. */
-    String command() {
-        return command;
     }
 
     void onStatus(DriverStatus status, long nowMillis) {
@@ -142,9 +137,5 @@ public final class MembershipReporter {
     private static boolean isOtherIncarnationVoter(Membership membership, MemberId self) {
         return !membership.isVoter(self)
                 && membership.voters().stream().anyMatch(voter -> voter.node().equals(self.node()));
-    }
-
-    NodeId self() {
-        return self;
     }
 }

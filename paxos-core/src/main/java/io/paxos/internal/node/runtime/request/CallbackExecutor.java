@@ -43,7 +43,10 @@ public final class CallbackExecutor {
     private final StopSignal stop;
     private final TaskHealth tasks;
     private final CallbackDispatcher completions;
-    private final boolean usesOwnThreads;
+
+    /** Whether the callbacks run on the library's threads, and not inline or on the application's executor. */
+    final boolean usesOwnThreads;
+
     private final int backlogMax;
     private final Executor listenerExecutor;
     private final Queue<Runnable> awaitingStatus = new ConcurrentLinkedQueue<>();
@@ -94,11 +97,6 @@ public final class CallbackExecutor {
     /** Runs tasks that complete one future each, with one wake-up for all. The caller keeps the list. */
     void runAll(List<Runnable> tasks) {
         completions.executeAll(tasks);
-    }
-
-    /** Returns whether the callbacks run on the library's threads, and not inline or on the application's executor. */
-    boolean usesOwnThreads() {
-        return usesOwnThreads;
     }
 
     /** Runs a task that completes one future. */

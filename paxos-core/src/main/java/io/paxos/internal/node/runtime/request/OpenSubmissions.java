@@ -86,7 +86,7 @@ public final class OpenSubmissions {
         if (answered.isEmpty()) {
             return;
         }
-        boolean lendsThread = callbacks.usesOwnThreads();
+        boolean lendsThread = callbacks.usesOwnThreads;
         if (lendsThread) {
             deliveries.add(beforeCallbacks);
         }

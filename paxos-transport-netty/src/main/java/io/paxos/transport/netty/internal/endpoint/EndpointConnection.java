@@ -91,8 +91,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
-        memory = endpoint.memory()
-                .open(ctx.channel(), new MemoryUse(), endpoint.limits().frameBytesMax());
+        memory = endpoint.memory.open(ctx.channel(), new MemoryUse(), endpoint.limits.frameBytesMax());
         login = new EndpointLogin(endpoint, ctx.channel(), this::refuseClient);
         requests = endpoint.newRequests(this);
     }
@@ -201,9 +200,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             if (in.readableBytes() < ClientCodec.HEADER_BYTES) {
                 return;
             }
-            int bytesMax = state == State.AWAITING_HELLO
-                    ? ClientCodec.HELLO_BYTES_MAX
-                    : endpoint.limits().frameBytesMax();
+            int bytesMax =
+                    state == State.AWAITING_HELLO ? ClientCodec.HELLO_BYTES_MAX : endpoint.limits.frameBytesMax();
             frameLength =
                     ClientCodec.lengthOf(in.internalNioBuffer(in.readerIndex(), ClientCodec.HEADER_BYTES), bytesMax);
         }
@@ -216,9 +214,9 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         frameLength = 0;
         memory.onRequestComplete();
         if (state == State.SERVING && message instanceof ClientMessage.Ping ping) {
-            frames.add(new ClientMessage.Pong(ping.nonce(), endpoint.gateway().agreedTimeMillis()));
+            frames.add(new ClientMessage.Pong(ping.nonce(), endpoint.gateway.agreedTimeMillis()));
         } else if (state == State.SERVING && message instanceof ClientMessage.Time time) {
-            endpoint.gateway().observeTime(time.micros());
+            endpoint.gateway.observeTime(time.micros());
         } else if (state == State.SERVING) {
             requests.serve(message);
         } else if (message instanceof ClientMessage.Hello hello) {
@@ -250,31 +248,30 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         handshake.end(channel());
         if (mustRedirect()) {
             redirect();
-        } else if (endpoint.hasGroups() && endpoint.gateway().founding().isNone()) {
+        } else if (endpoint.hasGroups() && endpoint.gateway.founding().isNone()) {
             // Without the id, the client could mix the routes of two clusters.
-            refuse(Reason.CLOSING, endpoint.gateway().node() + " has not founded or joined its cluster yet");
+            refuse(Reason.CLOSING, endpoint.gateway.node() + " has not founded or joined its cluster yet");
         } else if (requests.isOutdated()) {
             refuseAsOutdated();
         } else if (!endpoint.admit(this)) {
-            String text = "the node has reached connectionsMax, which is "
-                    + endpoint.limits().connectionsMax();
+            String text = "the node has reached connectionsMax, which is " + endpoint.limits.connectionsMax();
             refuseClient(new ClientMessage.Refusal(Reason.TOO_MANY_CONNECTIONS, text));
         } else {
             state = State.SERVING;
             requests.onWelcome();
             clientFrameBytesMax = Math.max(hello.frameBytesMax(), ClientCodec.HELLO_BYTES_MAX);
             LOG.debug("{}: client '{}' is connected from {}", endpoint.name(), clientName, remote);
-            FoundingId founding = endpoint.gateway().founding();
+            FoundingId founding = endpoint.gateway.founding();
             if (version >= ClientCodec.VERSION_WITH_FOUNDING && !founding.isNone()) {
                 frames.add(new ClientMessage.Founded(founding));
             }
-            if (version >= ClientCodec.VERSION_WITH_LOGIN && endpoint.guard() != null) {
+            if (version >= ClientCodec.VERSION_WITH_LOGIN && endpoint.guard != null) {
                 frames.add(new ClientMessage.LoggedIn(login.right()));
             }
             frames.add(endpoint.newWelcome(version));
             frames.flush(channel());
             if (version >= ClientCodec.VERSION_WITH_COMMIT_TIME) {
-                frames.sendTimeOf(endpoint.gateway()::presentMicros);
+                frames.sendTimeOf(endpoint.gateway::presentMicros);
             }
             if (!channel().config().isAutoRead()) {
                 updateAutoRead();
@@ -287,15 +284,15 @@ public final class EndpointConnection extends ByteToMessageDecoder {
      * older protocol versions stay connected, because they cannot learn the leader's address from a redirect.
      */
     private boolean mustRedirect() {
-        return version >= ClientCodec.VERSION_WITH_WATCHES && endpoint.gateway().isRemoved();
+        return version >= ClientCodec.VERSION_WITH_WATCHES && endpoint.gateway.isRemoved();
     }
 
     private void redirect() {
         frames.add(
                 0,
                 new ClientMessage.Leader(
-                        endpoint.leaderHint(endpoint.gateway().leader().orElse(null))));
-        refuse(Reason.REMOVED, endpoint.gateway().node() + " was removed from the cluster");
+                        endpoint.leaderHint(endpoint.gateway.leader().orElse(null))));
+        refuse(Reason.REMOVED, endpoint.gateway.node() + " was removed from the cluster");
     }
 
     private void refuseClient(ClientMessage.Refusal refusal) {
@@ -407,7 +404,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             return;
         }
         if (channel().isWritable()) { // otherwise the unread answers show that the node is alive
-            frames.add(new ClientMessage.Pong(0, endpoint.gateway().agreedTimeMillis()));
+            frames.add(new ClientMessage.Pong(0, endpoint.gateway.agreedTimeMillis()));
             frames.flush(channel());
         }
         scheduleBusyPong();
@@ -469,8 +466,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     private void sendUpdates() {
         try {
-            ResponsePacker answers = new ResponsePacker(
-                    frames, version, clientFrameBytesMax, endpoint.gateway().agreedTimeMillis());
+            ResponsePacker answers =
+                    new ResponsePacker(frames, version, clientFrameBytesMax, endpoint.gateway.agreedTimeMillis());
             boolean hasResults = updates.drain(update -> {
                 if (state == State.SERVING) {
                     requests.pack(update, answers);
@@ -496,7 +493,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             return;
         }
         frames.flush(channel());
-        if (frames.unsentBytes() > endpoint.limits().answerBytesMax()) {
+        if (frames.unsentBytes() > endpoint.limits.answerBytesMax()) {
             closeForUnreadAnswers();
         } else if (hasResults) {
             memory.closeIfExhausted(); // the client gets the results when it attaches its sessions again

@@ -25,15 +25,21 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that all connections of an endpoint share. Thread-safe. */
 public final class EndpointContext {
-    private final ClientGateway gateway;
-    private final EndpointLimits limits;
+
+    /** The node, or group 0 of the host. */
+    public final ClientGateway gateway;
+
+    public final EndpointLimits limits;
     private final Map<NodeId, Address> addresses;
     final RateLimitedLog warnings;
-    private final MemoryBudget memory;
+    public final MemoryBudget memory;
     private final boolean logReads;
     private final ServedNode node;
     private final @Nullable ServedHost host;
-    private final @Nullable EndpointGuard guard;
+
+    /** The guard, or null if the endpoint serves every client. */
+    public final @Nullable EndpointGuard guard;
+
     final UnidentifiedConnections unidentified;
     private final Set<EndpointConnection> admittedConnections = ConcurrentHashMap.newKeySet();
 
@@ -112,24 +118,6 @@ public final class EndpointContext {
 
     boolean hasGroups() {
         return host != null;
-    }
-
-    /** Returns the node, or group 0 of the host. */
-    public ClientGateway gateway() {
-        return gateway;
-    }
-
-    public EndpointLimits limits() {
-        return limits;
-    }
-
-    public MemoryBudget memory() {
-        return memory;
-    }
-
-    /** Returns the guard, or null if the endpoint serves every client. */
-    public @Nullable EndpointGuard guard() {
-        return guard;
     }
 
     /** Lets the guard check every client again. */

@@ -44,7 +44,7 @@ final class EndpointHandshake {
                             + ": too many connections have sent no hello, and this was the oldest");
             Future<?> unused = evicted.close();
         }
-        int millis = endpoint.limits().helloTimeoutMillis();
+        int millis = endpoint.limits.helloTimeoutMillis();
         timeout = channel.eventLoop()
                 .schedule(() -> onFailure.accept("no hello in " + millis + " ms"), millis, TimeUnit.MILLISECONDS);
     }
@@ -70,7 +70,7 @@ final class EndpointHandshake {
 
     /** Returns the refusal for a client of another cluster or protocol version, or null if both match. */
     ClientMessage.@Nullable Refusal refusalIfIncompatible(ClientMessage.Hello hello, int version) {
-        String cluster = endpoint.gateway().cluster().name();
+        String cluster = endpoint.gateway.cluster().name();
         if (!hello.cluster().isEmpty() && !hello.cluster().equals(cluster)) {
             return new ClientMessage.Refusal(
                     Reason.OTHER_CLUSTER, "this is cluster " + cluster + ", not " + hello.cluster());

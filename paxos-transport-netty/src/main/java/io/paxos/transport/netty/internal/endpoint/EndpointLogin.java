@@ -66,7 +66,7 @@ final class EndpointLogin {
 
     /** Checks the client after its hello. The callback runs on the event loop, unless the client is refused. */
     void check(Runnable onAccepted) {
-        EndpointGuard guard = endpoint.guard();
+        EndpointGuard guard = endpoint.guard;
         if (guard != null) {
             ask(guard, onAccepted);
         } else if (message == null) {
@@ -80,7 +80,7 @@ final class EndpointLogin {
 
     /** Checks an accepted client again, if its verdict may be out of date. */
     void recheck() {
-        EndpointGuard guard = endpoint.guard();
+        EndpointGuard guard = endpoint.guard;
         if (guard != null && pendingCheck == null && checkedGeneration != guard.generation()) {
             ask(guard, () -> {});
         }

@@ -44,7 +44,7 @@ final class EndpointRequests implements ConnectionRequests {
         this.sessions = new EndpointSessions(endpoint, node, intake);
         this.reads = new EndpointReads(node.gateway(), connection.memory(), node::enqueue);
         this.log = new EndpointLog(node);
-        this.outcomes = new EndpointOutcomes(node, endpoint.limits().readsMax());
+        this.outcomes = new EndpointOutcomes(node, endpoint.limits.readsMax());
     }
 
     @Override
@@ -110,7 +110,7 @@ final class EndpointRequests implements ConnectionRequests {
             requests.forEach(read -> node.enqueue(EndpointReads.denial(read.id(), denial)));
             return;
         }
-        int free = node.isShared() ? endpoint.limits().readsMax() - reads.unansweredCount() : Integer.MAX_VALUE;
+        int free = node.isShared() ? endpoint.limits.readsMax() - reads.unansweredCount() : Integer.MAX_VALUE;
         if (requests.size() <= free) {
             reads.submit(requests);
             return;
@@ -222,9 +222,9 @@ final class EndpointRequests implements ConnectionRequests {
     @Override
     public boolean isWithinLimits() {
         return !intake.isRefused()
-                && sessions.load.commands() <= endpoint.limits().commandsMax()
-                && sessions.load.bytes() <= endpoint.limits().commandBytesMax()
-                && reads.unansweredCount() <= endpoint.limits().readsMax()
+                && sessions.load.commands() <= endpoint.limits.commandsMax()
+                && sessions.load.bytes() <= endpoint.limits.commandBytesMax()
+                && reads.unansweredCount() <= endpoint.limits.readsMax()
                 && channel.isWritable();
     }
 

@@ -70,8 +70,8 @@ final class EndpointSessions {
         if (id.owner() != 0 || id.tag() == 0) {
             return "session " + id + ", which is not a client session";
         }
-        if (sessions.size() >= endpoint.limits().sessionsMax()) {
-            return "more than " + endpoint.limits().sessionsMax() + " sessions";
+        if (sessions.size() >= endpoint.limits.sessionsMax()) {
+            return "more than " + endpoint.limits.sessionsMax() + " sessions";
         }
         String denial = node.denialOf("a command", ClientRight.WRITE);
         if (denial != null) {
@@ -108,7 +108,7 @@ final class EndpointSessions {
     }
 
     private boolean mayCollide(EndpointSession session) {
-        return endpoint.guard() != null && SessionUser.isReserved(session.idInLog);
+        return endpoint.guard != null && SessionUser.isReserved(session.idInLog);
     }
 
     private boolean mayForward(EndpointSession session) {
@@ -203,7 +203,7 @@ final class EndpointSessions {
     }
 
     private boolean reserveOpening(EndpointSession session) {
-        return endpoint.guard() == null || node.node.quota.reserve(node.login().user(), session.idInLog);
+        return endpoint.guard == null || node.node.quota.reserve(node.login().user(), session.idInLog);
     }
 
     /** Returns whether the application's filter refuses one of the commands. */

@@ -76,7 +76,7 @@ final class EndpointWatches {
             return;
         }
         int watchesMax = ClientMessage.Subscribe.WATCHES_MAX;
-        int bytesMax = node.connection.endpoint.limits().frameBytesMax();
+        int bytesMax = node.connection.endpoint.limits.frameBytesMax();
         if (watches.size() >= watchesMax || queryBytes + query.length > bytesMax) {
             String limit = "a connection may watch " + watchesMax + " queries of " + bytesMax + " bytes in total";
             node.enqueue(EndpointReads.refusal(id, ReadRefusal.TOO_LARGE, limit));

@@ -37,7 +37,7 @@ final class UpdateQueue {
 
     UpdateQueue(EndpointContext endpoint) {
         this.allResultBytes = endpoint.queuedResultBytes;
-        this.capacityBytes = CAPACITY_BUDGETS * endpoint.memory().bytesMax();
+        this.capacityBytes = CAPACITY_BUDGETS * endpoint.memory.bytesMax();
     }
 
     /** Queues an update, on any thread. Returns whether the caller must schedule {@link #drain}. */

@@ -60,7 +60,7 @@ public final class MemberTls {
     private final TlsSettings settings;
     private final ClusterId cluster;
     private final PeerDirectory directory;
-    private final TlsFailures failures;
+    final TlsFailures failures;
     private final CertificateReloader reloader;
     private final ConnectedMembers connected;
     private final Sockets sockets;
@@ -137,10 +137,6 @@ public final class MemberTls {
 
     boolean isRequired() {
         return settings.mode() == TlsMode.REQUIRED;
-    }
-
-    TlsFailures failures() {
-        return failures;
     }
 
     public Instant certificateExpiry() {
@@ -238,7 +234,7 @@ public final class MemberTls {
         try {
             SSLEngine engine = newConnectingEngine();
             probes.add(probe.start(outbound, sockets, channel -> newHandler(engine, channel), probeTimeoutMillis));
-            return probe.result();
+            return probe.result;
         } catch (SSLException | RuntimeException failed) { // an uncaught failure would end all later reloads
             return CompletableFuture.failedFuture(failed);
         }

@@ -311,7 +311,7 @@ public final class PeerConnector implements OutboundConnection.Owner {
         connectedProcess =
                 new MemberAddress(answer.self(), answer.boot(), used.equals(announced) ? used.toString() : "");
         if (local.tls() != null) {
-            local.tls().failures().onConnected(peer);
+            local.tls().failures.onConnected(peer);
         }
         lastWorkingIp = candidates.getFirst();
         candidates.clear();
@@ -359,7 +359,7 @@ public final class PeerConnector implements OutboundConnection.Owner {
         String tlsFailureToLog = tlsRejected ? reason : tlsFailure;
         if (tlsFailureToLog != null && state == State.CONNECTING) {
             if (local.tls() != null) {
-                local.tls().failures().onFailure(peer, tlsFailureToLog);
+                local.tls().failures.onFailure(peer, tlsFailureToLog);
             }
             warnings.warn(
                     RateLimitedLog.Kind.REFUSED,

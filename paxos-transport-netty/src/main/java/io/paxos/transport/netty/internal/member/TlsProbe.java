@@ -42,17 +42,14 @@ final class TlsProbe extends ChannelInboundHandlerAdapter {
 
     record Refused(String reason) implements Verdict {}
 
-    private final CompletableFuture<Verdict> result = new CompletableFuture<>();
+    /** Completes on the event loop. It completes exceptionally if the peer gave no clear answer. */
+    final CompletableFuture<Verdict> result = new CompletableFuture<>();
+
     private final Function<SslHandler, Verdict> authentication;
 
     /** @param authentication checks the names in the certificate of the other end */
     TlsProbe(Function<SslHandler, Verdict> authentication) {
         this.authentication = authentication;
-    }
-
-    /** Completes on the event loop. It completes exceptionally if the peer gave no clear answer. */
-    CompletableFuture<Verdict> result() {
-        return result;
     }
 
     /** Connects to the other end of an open outbound channel, and returns the new channel. */

@@ -98,7 +98,7 @@ public final class ClientCodec {
         int end = out.position();
         out.putInt(start, MAGIC);
         out.putShort(start + VERSION_OFFSET, (short) FRAME_VERSION);
-        out.putShort(start + KIND_OFFSET, (short) ClientMessageKind.of(message).code());
+        out.putShort(start + KIND_OFFSET, (short) ClientMessageKind.of(message).code);
         out.putInt(start + LENGTH_OFFSET, end - start);
         out.putInt(start + BODY_CHECKSUM_OFFSET, checksum(out, start + HEADER_BYTES, end));
         out.putInt(start + HEADER_CHECKSUM_OFFSET, checksum(out, start, start + HEADER_CHECKSUM_OFFSET));
@@ -144,7 +144,7 @@ public final class ClientCodec {
     /** Like {@link #lengthOf}, but accepts longer pages and routes, because a node cannot split them. */
     public static int lengthOfAnswer(ByteBuffer in, int frameBytesMax) {
         int kind = in.getShort(in.position() + KIND_OFFSET);
-        boolean isLong = kind == ClientMessageKind.PAGE.code() || kind == ClientMessageKind.ROUTES.code();
+        boolean isLong = kind == ClientMessageKind.PAGE.code || kind == ClientMessageKind.ROUTES.code;
         return lengthOf(in, isLong ? Math.max(frameBytesMax, ClientMessage.Page.FRAME_BYTES_MAX) : frameBytesMax);
     }
 

@@ -42,20 +42,12 @@ public enum ClientMessageKind {
 
     private static final ClientMessageKind[] ALL = values();
 
-    private final int code;
-    private final Class<? extends ClientMessage> type;
+    final int code;
+    final Class<? extends ClientMessage> type;
 
     ClientMessageKind(int code, Class<? extends ClientMessage> type) {
         this.code = code;
         this.type = type;
-    }
-
-    int code() {
-        return code;
-    }
-
-    Class<? extends ClientMessage> type() {
-        return type;
     }
 
     public static ClientMessageKind of(ClientMessage message) {

@@ -31,7 +31,7 @@ class EndpointLogTest {
     @AfterEach
     void closedClientsHoldNothing() {
         clients.forEach(EmbeddedClient::close);
-        assertEquals(0, endpoint.memory().bytes());
+        assertEquals(0, endpoint.memory.bytes());
         assertEquals(List.of(), node.watchers);
     }
 
@@ -61,7 +61,7 @@ class EndpointLogTest {
         for (long slot = 1; slot <= 3; slot++) {
             client.send(new Fetch(slot, new Position(slot, 0), 5_000));
             assertEquals(List.of(), client.receivedWithin(500));
-            assertTrue(endpoint.memory().bytes() < MemoryAccount.SMALL_BYTES);
+            assertTrue(endpoint.memory.bytes() < MemoryAccount.SMALL_BYTES);
             node.append(1);
             assertEquals(List.of(slot), slotsOf(onlyPage(client.received())));
         }
@@ -148,7 +148,7 @@ class EndpointLogTest {
             connect().send(new Fetch(i, Position.FIRST, 0));
         }
         assertEquals(PageBudget.READS_MAX, node.reads);
-        assertEquals(PageBudget.READS_MAX, endpoint.memory().bytes() >> 20);
+        assertEquals(PageBudget.READS_MAX, endpoint.memory.bytes() >> 20);
         int answers = 0;
         while (!node.slowReads.isEmpty()) {
             node.slowReads.remove().run();
@@ -175,11 +175,11 @@ class EndpointLogTest {
         healthy.send(new Fetch(1, Position.FIRST, 0));
         assertEquals(List.of(), healthy.received());
         assertEquals(15, node.reads);
-        assertTrue(endpoint.memory().bytes() <= LIMIT / 2);
+        assertTrue(endpoint.memory.bytes() <= LIMIT / 2);
 
         clients.subList(0, 20).forEach(stalled -> stalled.receivedWithin(EndpointFetches.PROGRESS_CHECK_MILLIS));
         assertEquals(List.of(1L), slotsOf(onlyPage(healthy.received())));
-        assertEquals(6, endpoint.memory().closedClients());
+        assertEquals(6, endpoint.memory.closedClients());
     }
 
     @Test

@@ -35,7 +35,7 @@ class EndpointMemoryTest {
     private final Node node = new Node();
     private final EndpointContext endpoint = EmbeddedClient.newEndpoint(
             node, new EndpointLimits(99, 2, 64, 4_096, 64, FRAME_BYTES, 8 << 20, 3_000, 1, LIMIT));
-    private final MemoryBudget memory = endpoint.memory();
+    private final MemoryBudget memory = endpoint.memory;
     private final List<Client> clients = new ArrayList<>();
     private long peakBytes;
 

@@ -243,12 +243,12 @@ class HostRequestsTest {
         old.atEnd.run();
         send(1, new Join(old.founding));
         assertEquals(List.of(), answers());
-        long bytesBefore = endpoint.memory().bytes();
+        long bytesBefore = endpoint.memory.bytes();
 
         old.reads.get(0).answered(0, new byte[200_000], 1, 0);
 
         assertEquals(List.of(), client.received());
-        assertEquals(bytesBefore, endpoint.memory().bytes());
+        assertEquals(bytesBefore, endpoint.memory.bytes());
     }
 
     @Test

@@ -55,8 +55,8 @@ public class ClientCodecTest {
         Set<Integer> codes = new HashSet<>();
         Set<Class<?>> types = new HashSet<>();
         for (ClientMessageKind kind : ClientMessageKind.values()) {
-            assertTrue(codes.add(kind.code()) && types.add(kind.type()));
-            assertEquals(kind, ClientMessageKind.ofCode(kind.code()));
+            assertTrue(codes.add(kind.code) && types.add(kind.type));
+            assertEquals(kind, ClientMessageKind.ofCode(kind.code));
         }
         assertEquals(Set.of(ClientMessage.class.getPermittedSubclasses()), types);
         Set<Class<?>> covered = new HashSet<>();

@@ -24,8 +24,8 @@ class ClientProtocolPageTest {
     void thePageListsEveryMessageWithItsCodeAndItsFieldsInOrder() throws IOException {
         List<String> expected = new ArrayList<>();
         for (ClientMessageKind kind : ClientMessageKind.values()) {
-            expected.add(kind.code() + " " + kind.type().getSimpleName() + ": "
-                    + Stream.of(kind.type().getRecordComponents())
+            expected.add(kind.code + " " + kind.type.getSimpleName() + ": "
+                    + Stream.of(kind.type.getRecordComponents())
                             .map(RecordComponent::getName)
                             .collect(Collectors.joining(" ")));
         }

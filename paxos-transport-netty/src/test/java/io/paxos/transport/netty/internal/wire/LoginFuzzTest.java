@@ -28,7 +28,7 @@ class LoginFuzzTest {
             byte[] frame = ByteBuffer.allocate(length)
                     .putInt(ClientCodec.MAGIC)
                     .putShort((short) 1)
-                    .putShort((short) kind.code())
+                    .putShort((short) kind.code)
                     .putInt(length)
                     .putLong(0)
                     .put(body)
