@@ -33,13 +33,9 @@ final class BacklogMonitor {
     private long pollAtMillis;
 
     /** @param listener receives the peer of each report of a backlog */
-    BacklogMonitor(
-            DriverParts parts,
-            Timing timing,
-            Consumer<NodeId> listener,
-            Consumer<Event.LinkCongested> congestionListener) {
+    BacklogMonitor(DriverParts parts, Consumer<NodeId> listener, Consumer<Event.LinkCongested> congestionListener) {
         this.parts = parts;
-        this.timing = timing;
+        this.timing = parts.options.timing();
         this.listener = listener;
         this.congestionListener = congestionListener;
     }

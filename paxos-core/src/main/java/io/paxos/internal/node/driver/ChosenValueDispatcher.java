@@ -42,7 +42,6 @@ final class ChosenValueDispatcher {
 
     ChosenValueDispatcher(
             DriverParts parts,
-            DriverOptions options,
             CommitTimeline timeline,
             SnapshotCoordinator snapshots,
             LogReads logReads,
@@ -55,9 +54,9 @@ final class ChosenValueDispatcher {
         this.logReads = logReads;
         this.lostSlot = lostSlot;
         this.failures = failures;
-        this.retryMillis = options.timing().heartbeatMillis();
-        this.pageBytesMax = options.limits().pageBytesMax();
-        this.pageSlotsMax = options.limits().pageSlotsMax();
+        this.retryMillis = parts.options.timing().heartbeatMillis();
+        this.pageBytesMax = parts.options.limits().pageBytesMax();
+        this.pageSlotsMax = parts.options.limits().pageSlotsMax();
     }
 
     /** Delivers newly chosen slots, which must continue the previous ones. */

@@ -144,9 +144,8 @@ public final class Driver {
         this.load = new LoadTracker(recovered, restored, options.timing().electionTimeoutMaxMillis());
         LongSupplier lowestLostSlot = () -> replica.status().unknownSlot();
         this.log = new RetainedLog(recovered, options.retention(), ports, workers, parts.mark, feed, lowestLostSlot);
-        this.logReads = new LogReads(parts, log, options.limits());
-        this.snapshots =
-                new SnapshotCoordinator(parts, recovered, restored, options, log, this::onSnapshotInstalled, seed);
+        this.logReads = new LogReads(parts, log);
+        this.snapshots = new SnapshotCoordinator(parts, recovered, restored, log, this::onSnapshotInstalled, seed);
         this.divergenceDetector = new DivergenceDetector(
                 parts.self,
                 options.retryMillis(),
@@ -155,13 +154,10 @@ public final class Driver {
         divergenceDetector.onRestored(restored.slot());
         var lostSlot = new LostSlotProbe(
                 core::stepAndDrain, lowestLostSlot, clock, options.timing().heartbeatMillis());
-        this.duties =
-                new MemberDuties(parts, recovered, restored, release, options, snapshots, divergenceDetector, reads);
-        this.failures = new FailureRecovery(parts, duties, boot, options, snapshots::floor);
-        this.chosenDispatcher =
-                new ChosenValueDispatcher(parts, options, timeline, snapshots, logReads, lostSlot, failures);
-        this.messages =
-                new MessageRouter(parts, snapshots, divergenceDetector, duties, failures.skips(), options.timing());
+        this.duties = new MemberDuties(parts, recovered, restored, release, snapshots, divergenceDetector, reads);
+        this.failures = new FailureRecovery(parts, duties, boot, snapshots::floor);
+        this.chosenDispatcher = new ChosenValueDispatcher(parts, timeline, snapshots, logReads, lostSlot, failures);
+        this.messages = new MessageRouter(parts, snapshots, divergenceDetector, duties, failures.skips());
         this.progress = new AppliedProgress(parts, snapshots, log, load, duties, divergenceDetector);
         this.tickPort = new TickPort(
                 parts,

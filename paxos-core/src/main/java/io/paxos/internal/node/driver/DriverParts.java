@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
 public final class DriverParts {
     public final Replica replica;
     public final MemberId self;
+    public final DriverOptions options;
     public final DriverPorts ports;
     public final WorkerPorts workers;
     public final PauseAwareClock clock;
@@ -47,6 +48,7 @@ public final class DriverParts {
             long seed) {
         this.replica = replica;
         this.self = recovered.self();
+        this.options = options;
         this.ports = ports;
         this.workers = workers;
         long heartbeatMillis = options.timing().heartbeatMillis();

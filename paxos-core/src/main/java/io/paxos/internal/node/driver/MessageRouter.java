@@ -6,7 +6,6 @@ import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.state.DivergenceDetector;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.protocol.Event;
-import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
 import io.paxos.message.Message.AppliedDigest;
@@ -31,14 +30,13 @@ final class MessageRouter {
             SnapshotCoordinator snapshots,
             DivergenceDetector divergenceDetector,
             MemberDuties duties,
-            SkipExchange skips,
-            Timing timing) {
+            SkipExchange skips) {
         this.parts = parts;
         this.snapshots = snapshots;
         this.divergenceDetector = divergenceDetector;
         this.duties = duties;
         this.skips = skips;
-        this.backlogs = new BacklogMonitor(parts, timing, this::onBacklog, this::onCongestion);
+        this.backlogs = new BacklogMonitor(parts, this::onBacklog, this::onCongestion);
     }
 
     void receive(Frame frame) {

@@ -40,15 +40,10 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
     /** When the batch in progress has met the stall, or {@code Long.MAX_VALUE}. */
     private long stalledSinceMicros = Long.MAX_VALUE;
 
-    SimulatedApplyWorker(
-            SimulatedProcess process,
-            SimulatedNode node,
-            SimulatedCluster cluster,
-            TaskApplier applier,
-            TracedApplication application) {
+    SimulatedApplyWorker(SimulatedProcess process, TaskApplier applier, TracedApplication application) {
         this.process = process;
-        this.node = node;
-        this.cluster = cluster;
+        this.node = process.node;
+        this.cluster = process.cluster;
         this.applier = applier;
         this.application = application;
     }

@@ -7,7 +7,6 @@ import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.simulation.host.SimulatedHostThreads;
 import io.paxos.internal.simulation.world.RunConfig;
-import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
@@ -34,11 +33,11 @@ final class SimulatedInbox implements Transport.Receiver, HostTicks.TimedTask {
     private long droppedFrames;
     private long nextIterationMicros = NEVER;
 
-    SimulatedInbox(SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, ProcessParts parts) {
+    SimulatedInbox(SimulatedProcess process, ProcessParts parts) {
         this.process = process;
-        this.node = node;
-        this.config = cluster.config();
-        this.scheduler = cluster.scheduler();
+        this.node = process.node;
+        this.config = process.cluster.config();
+        this.scheduler = process.cluster.scheduler();
         this.environment = parts.environment();
         this.threads = parts.threads();
     }

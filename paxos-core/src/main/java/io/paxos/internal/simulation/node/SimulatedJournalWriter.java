@@ -40,10 +40,10 @@ final class SimulatedJournalWriter implements JournalTasks.Observer {
     /** The writes that wait for the host log. */
     private final ArrayDeque<JournalWrite> shared = new ArrayDeque<>();
 
-    SimulatedJournalWriter(SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, JournalTasks tasks) {
+    SimulatedJournalWriter(SimulatedProcess process, JournalTasks tasks) {
         this.process = process;
-        this.node = node;
-        this.cluster = cluster;
+        this.node = process.node;
+        this.cluster = process.cluster;
         this.tasks = tasks;
     }
 

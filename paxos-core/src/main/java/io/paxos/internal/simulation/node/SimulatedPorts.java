@@ -33,11 +33,10 @@ final class SimulatedPorts implements DriverPorts {
     private final @Nullable Transport link;
     private final PeerPorts peers;
 
-    SimulatedPorts(
-            SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, ProcessParts parts, long boot) {
+    SimulatedPorts(SimulatedProcess process, ProcessParts parts, long boot) {
         this.process = process;
-        this.node = node;
-        this.cluster = cluster;
+        this.node = process.node;
+        this.cluster = process.cluster;
         this.transport = process.transport();
         this.link = parts.link();
         this.peers = node.isReplica()

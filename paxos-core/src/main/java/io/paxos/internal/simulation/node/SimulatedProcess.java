@@ -100,8 +100,8 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
      */
     private static final long DIGEST_EVERY_SLOTS = 16;
 
-    private final SimulatedNode node;
-    private final SimulatedCluster cluster;
+    final SimulatedNode node;
+    final SimulatedCluster cluster;
     private final VirtualTimeScheduler scheduler;
     private final SubmissionLimiter limiter;
     private final SimulatedJournalWriter journalWriter;
@@ -135,9 +135,9 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
             throws IOException {
         this.journal = journal;
         this.parts = parts;
-        this.inbox = new SimulatedInbox(this, node, cluster, parts);
         this.node = node;
         this.cluster = cluster;
+        this.inbox = new SimulatedInbox(this, parts);
         this.scheduler = cluster.scheduler();
         RunConfig config = cluster.config();
         DurableState recovered = journal.recovered();
@@ -146,8 +146,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
                 ? new SimulatedRelease(0) // It would take the replies of the exchange for marked results.
                 : SimulatedRelease.draw(scheduler, node.id(), recovered.boot());
         this.application = new TracedApplication(node, cluster, release, recovered.boot());
-        this.snapshots =
-                new SimulatedSnapshots(this, node, cluster, parts.environment().limits());
+        this.snapshots = new SimulatedSnapshots(this, parts.environment().limits());
         Application machine = machineOf(node, cluster, application);
         this.rules = rulesOf(machine, cluster);
         this.workers = assemble(node, cluster, journal, machine, rules, this::enqueue, snapshots);
@@ -159,8 +158,8 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         if (node.hasStore() && !mayLackFork) {
             cluster.storeChecks().checkStart(node, workers.restored().slot(), recovered.floor());
         }
-        this.journalWriter = new SimulatedJournalWriter(this, node, cluster, workers.journal());
-        this.applyWorker = new SimulatedApplyWorker(this, node, cluster, workers.applier(), application);
+        this.journalWriter = new SimulatedJournalWriter(this, workers.journal());
+        this.applyWorker = new SimulatedApplyWorker(this, workers.applier(), application);
         this.transport = cluster.network().addresses().newTransport(node, recovered.activated());
         this.core = new NodeCore(
                 workers,
@@ -168,7 +167,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
                 node.isJoining(),
                 optionsOf(node, cluster).with(cluster.upgrades().failurePolicy(node)),
                 limiter,
-                new SimulatedPorts(this, node, cluster, parts, recovered.boot()),
+                new SimulatedPorts(this, parts, recovered.boot()),
                 NodeSeeds.draw(node.random()));
         this.driver = core.driver();
         core.enter(parts.environment());

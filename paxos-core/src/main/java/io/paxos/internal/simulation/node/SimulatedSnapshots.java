@@ -36,11 +36,11 @@ final class SimulatedSnapshots implements SnapshotTasks.Owner {
     private boolean busy;
     private boolean firstReceive = true;
 
-    SimulatedSnapshots(SimulatedProcess process, SimulatedNode node, SimulatedCluster cluster, SharedLimits limits) {
+    SimulatedSnapshots(SimulatedProcess process, SharedLimits limits) {
         this.limits = limits;
         this.process = process;
-        this.node = node;
-        this.cluster = cluster;
+        this.node = process.node;
+        this.cluster = process.cluster;
     }
 
     @Override

@@ -7,14 +7,8 @@ import java.util.Objects;
 import java.util.SortedMap;
 
 /** The distances between the nodes of {@link Regions}. */
-public final class RegionMap {
-    private final SortedMap<NodeId, Integer> regionByNode;
-    private final long[][] roundTripMillis;
-
-    public RegionMap(SortedMap<NodeId, Integer> regionByNode, long[][] roundTripMillis) {
-        this.regionByNode = regionByNode;
-        this.roundTripMillis = roundTripMillis;
-    }
+@SuppressWarnings("ArrayRecordComponent") // Maps are not compared.
+public record RegionMap(SortedMap<NodeId, Integer> regionByNode, long[][] roundTripMillis) {
 
     /** Returns the shortest round-trip time in which any node can reach a quorum of this size. */
     public long quorumRoundTripMillis(int size) {

@@ -3,7 +3,6 @@ package io.paxos.internal.node.driver.failure;
 
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.ReadFailure;
-import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.driver.JournalRead;
 import io.paxos.internal.node.driver.failure.SkipRequest.Result;
@@ -59,7 +58,6 @@ public final class FailureRecovery {
     private final DriverParts parts;
     private final MemberDuties duties;
     private final long boot;
-    private final DriverOptions options;
     private final LongSupplier floor;
     private final long pollMillis;
     private final SkipExchange skips;
@@ -84,16 +82,15 @@ public final class FailureRecovery {
     private long lastChosenMillis;
     private long lastPassedMillis;
 
-    public FailureRecovery(
-            DriverParts parts, MemberDuties duties, long boot, DriverOptions options, LongSupplier floor) {
+    public FailureRecovery(DriverParts parts, MemberDuties duties, long boot, LongSupplier floor) {
         this.parts = parts;
         this.duties = duties;
         this.boot = boot;
-        this.options = options;
         this.floor = floor;
-        this.pollMillis = options.timing().electionTimeoutMinMillis();
+        this.pollMillis = parts.options.timing().electionTimeoutMinMillis();
         this.skips = new SkipExchange(parts, floor);
-        this.proposer = new SkipProposer(options.failurePolicy() == FailurePolicy.SKIP, SETTLE_POLLS * pollMillis);
+        this.proposer =
+                new SkipProposer(parts.options.failurePolicy() == FailurePolicy.SKIP, SETTLE_POLLS * pollMillis);
     }
 
     /** Continues with the file of an earlier process. Call it before the first iteration. */
@@ -174,9 +171,7 @@ public final class FailureRecovery {
     public void onSkipsStored(List<Skip> all) {
         all.stream().filter(skip -> !skips.isStored(skip)).forEach(parts.ports::onSkipped);
         skips.onStored(all);
-        if (incident == null
-                || stage == Stage.REBUILDING
-                || !skips.isStored(incident.failure.skip())) {
+        if (incident == null || stage == Stage.REBUILDING || !skips.isStored(incident.failure.skip())) {
             return;
         }
         if (stage == Stage.RESTARTED) {
@@ -238,9 +233,9 @@ public final class FailureRecovery {
         long first = 1 + (rebuilds ? rebuiltSlot : incident.lastSlot());
         long last = rebuilds ? incident.failure.slot() - 1 : parts.feed.knownChosen();
         if (first <= last && first > floor.getAsLong()) {
-            last = Math.min(last, first + options.limits().pageSlotsMax() - 1);
+            last = Math.min(last, first + parts.options.limits().pageSlotsMax() - 1);
             read = new JournalRead(
-                    id, new SlotRange(first, last), options.limits().pageBytesMax());
+                    id, new SlotRange(first, last), parts.options.limits().pageBytesMax());
         }
         return read;
     }
@@ -252,7 +247,8 @@ public final class FailureRecovery {
         }
         read = null;
         if (page.isEmpty()) { // The journal has not yet recorded the slots as chosen, or they are being repaired.
-            readAtMillis = parts.clock.iterationMillis() + options.timing().heartbeatMillis();
+            readAtMillis =
+                    parts.clock.iterationMillis() + parts.options.timing().heartbeatMillis();
         } else if (stage == Stage.REBUILDING) {
             send(new ApplyTask.Repeat(page, parts.feed.applied()));
         } else {
@@ -306,7 +302,7 @@ public final class FailureRecovery {
     /** Returns when to submit the command again. */
     private long submit(Command command) {
         parts.core.stepAndDrain(new Event.CommandsSubmitted(List.of(command)));
-        return parts.clock.iterationMillis() + options.retryMillis();
+        return parts.clock.iterationMillis() + parts.options.retryMillis();
     }
 
     private void compareWithOthers(Incident open, MembershipHistory members, long nowMillis) {
@@ -323,7 +319,7 @@ public final class FailureRecovery {
         boolean isDue = proposer.isDue(open, members, nowMillis);
         // A skip counts only in the next slot. Attempts that followed each other at once could all miss theirs.
         boolean isLogIdle = open.lastSlot() == parts.feed.knownChosen()
-                && nowMillis - lastChosenMillis >= options.timing().heartbeatMillis();
+                && nowMillis - lastChosenMillis >= parts.options.timing().heartbeatMillis();
         if (isDue && isPublished && isLogIdle && maySubmit(skipAtMillis)) {
             proposer.onProposed(open.lastSlot() + 1);
             skipAtMillis = submit(SkipCodec.commandFor(open.lastSlot() + 1, failure.skip()));

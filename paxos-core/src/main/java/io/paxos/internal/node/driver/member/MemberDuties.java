@@ -3,7 +3,6 @@ package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.ApplyFeed;
-import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.driver.EffectExecutor;
 import io.paxos.internal.node.driver.LeaderMonitor;
@@ -74,7 +73,6 @@ public final class MemberDuties {
             DurableState recovered,
             RestorePoint restored,
             int release,
-            DriverOptions options,
             SnapshotCoordinator snapshots,
             DivergenceDetector divergenceDetector,
             ReadScheduler reads) {
@@ -86,7 +84,7 @@ public final class MemberDuties {
         this.snapshots = snapshots;
         this.reads = reads;
         this.release = release;
-        Timing timing = options.timing();
+        Timing timing = parts.options.timing();
         this.reportMillisMax = MemberStates.RECENT_POLLS * timing.electionTimeoutMaxMillis();
         this.heartbeatMillis = timing.heartbeatMillis();
         var reports = new ProgressReports(parts.self, clock, 2 * timing.electionTimeoutMaxMillis());
@@ -103,11 +101,12 @@ public final class MemberDuties {
         this.rivals = new RivalClusters(parts, members, timing);
         this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
         this.fetchingMembers = new FetchingMembers(timing.electionTimeoutMaxMillis());
-        this.preference = new LeaderPreference(parts.self.node(), options.preferredLeaders(), timing);
+        this.preference = new LeaderPreference(parts.self.node(), parts.options.preferredLeaders(), timing);
         this.futureVoters = new FutureVoters(memberStates, feed, clock, timing);
         this.changes = new PendingChanges(parts, members, futureVoters, timing);
         this.applyLag = new ApplyLag(timing);
-        this.agreement = new ReleaseAgreement(parts, members, memberStates, release, options.automaticReleaseMax());
+        this.agreement =
+                new ReleaseAgreement(parts, members, memberStates, release, parts.options.automaticReleaseMax());
         members.recover(recovered, restored);
     }
 

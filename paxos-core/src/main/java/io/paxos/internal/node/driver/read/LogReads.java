@@ -67,9 +67,8 @@ public final class LogReads {
     private long lastUsedMillis;
     private @Nullable JournalRead journalRead;
 
-    public LogReads(
-            DriverParts parts, RetainedLog log,
-            ProtocolLimits limits) {
+    public LogReads(DriverParts parts, RetainedLog log) {
+        ProtocolLimits limits = parts.options.limits();
         this.self = parts.self.node();
         this.log = log;
         this.feed = parts.feed;

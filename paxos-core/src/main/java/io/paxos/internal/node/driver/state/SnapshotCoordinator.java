@@ -8,7 +8,6 @@ import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.node.driver.ApplyFeed;
-import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.driver.ForcedMark;
 import io.paxos.internal.node.driver.TickPort;
@@ -86,7 +85,6 @@ public final class SnapshotCoordinator {
             DriverParts parts,
             DurableState recovered,
             RestorePoint restored,
-            DriverOptions options,
             RetainedLog log,
             Consumer<InstallResult> onInstalled,
             long seed) {
@@ -97,23 +95,27 @@ public final class SnapshotCoordinator {
         this.onInstalled = onInstalled;
         this.feed = parts.feed;
         this.log = log;
-        this.witnessLog = new WitnessLog(parts, log, options);
-        this.trimmedPeers =
-                new TrimmedPeers(feed, parts.outbox::send, options.timing().electionTimeoutMaxMillis());
+        this.witnessLog = new WitnessLog(parts, log, parts.options);
+        this.trimmedPeers = new TrimmedPeers(
+                feed, parts.outbox::send, parts.options.timing().electionTimeoutMaxMillis());
         this.knownChosenAtStart = Math.max(recovered.floor(), recovered.knownChosen());
         this.isGapDamaged = recovered.unknown().stream()
                 .anyMatch(damaged -> damaged.contains(knownChosenAtStart + 1) && damaged.contains(restored.slot()));
-        this.schedule = new SnapshotSchedule(options.snapshots(), seed + 1);
-        this.server = new SnapshotServer(options.snapshots().pieceBytesMax());
+        this.schedule = new SnapshotSchedule(parts.options.snapshots(), seed + 1);
+        this.server = new SnapshotServer(parts.options.snapshots().pieceBytesMax());
         this.fetch = new SnapshotFetch(
-                options.snapshots(), options.timing().electionTimeoutMaxMillis(), ports, this::ask, seed + 2);
-        if (options.retention().isLogTheState()) {
+                parts.options.snapshots(),
+                parts.options.timing().electionTimeoutMaxMillis(),
+                ports,
+                this::ask,
+                seed + 2);
+        if (parts.options.retention().isLogTheState()) {
             fetch.preferOldest();
         }
         // Older releases can stop if a request names a slot.
         fetch.demandFrom(node -> parts.ports.frameVersion(node) >= FrameCodec.HOST_VERSION);
-        this.pieceBytes = options.snapshots().pieceBytes();
-        this.policy = StatePolicy.of(parts, schedule, fetch, options, this::retainServed);
+        this.pieceBytes = parts.options.snapshots().pieceBytes();
+        this.policy = StatePolicy.of(parts, schedule, fetch, parts.options, this::retainServed);
         policy.onRestored(restored);
         if (restored.slot() < log.floor()) {
             feed.suspend(); // The log cannot be applied until a snapshot provides the earlier state.
