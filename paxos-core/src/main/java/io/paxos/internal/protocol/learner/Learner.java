@@ -51,9 +51,7 @@ public final class Learner {
         this.lastWrittenMark = recovered.knownChosen();
         this.floor = recovered.floor();
         this.agreedTimeMillis = recovered.lastChosenTimeMillis();
-        for (Proposal chosen : recovered.chosen()) {
-            chosenAbovePrefix.put(chosen.slot(), chosen);
-        }
+        recovered.chosen().forEach(chosen -> chosenAbovePrefix.put(chosen.slot(), chosen));
     }
 
     /** Returns the highest slot up to which all chosen values are known. */
@@ -100,14 +98,13 @@ public final class Learner {
         // The end is exclusive, because HotSpot compiles a loop with an inclusive end twice, together with its callers.
         long end = Math.min(slots.last(), knownChosen + openSlotsMax) + 1;
         for (long slot = Math.max(slots.first(), knownChosen + 1); slot < end; slot++) {
-            if (knows(slot)) {
-                continue;
-            }
-            Proposal vote = votes.in(slot);
-            if (vote != null && vote.ballot().equals(notice.ballot())) {
-                learn(vote, out);
-            } else {
-                highestToFetch = slot;
+            if (!knows(slot)) {
+                Proposal vote = votes.in(slot);
+                if (vote != null && vote.ballot().equals(notice.ballot())) {
+                    learn(vote, out);
+                } else {
+                    highestToFetch = slot;
+                }
             }
         }
         return Math.max(highestToFetch, slots.last() >= end ? slots.last() : 0);
@@ -214,8 +211,7 @@ public final class Learner {
             memberships.write(out);
         }
         boolean markIsStale = knownChosen > lastWrittenMark && health.mayVote();
-        boolean due = markIsStale && out.nowMillis() >= markDueMillis;
-        if (markIsStale && (out.hasWrites() || due)) {
+        if (markIsStale && (out.hasWrites() || out.nowMillis() >= markDueMillis)) {
             writeMark(out);
         }
         if (!markIsStale || out.hasWrites()) {
