@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -398,6 +399,45 @@ class DormantFoundingTest {
             assertEquals(1, host.runningGroups().size());
             assertTrue(host.awaitRelease(2, TIMEOUT));
             assertEquals(GROUPS, host.runningGroups().size());
+        }
+    }
+
+    @Test
+    void anUpgradeStartsOnlyTheDormantReplicasThatHaveAState() {
+        int groups = DormantRestartsTest.GROUPS; // With fewer, no running replica becomes dormant.
+        try (PaxosHost<?> host = start(oneHost().groups(groups).dormantAfter(Duration.ofMillis(1)))) {
+            host.log(2).submit(Accounts.sum(), TIMEOUT).join();
+            eventually("both are in the table", () -> Internals.dormantGroupsOf(host)
+                    .equals(List.of(1, 2)));
+        }
+        HostBuilder<Accounts> upgraded = oneHost(group -> new Accounts() {
+            @Override
+            public int release() {
+                return 1;
+            }
+        });
+
+        try (PaxosHost<?> host = start(upgraded.groups(groups))) {
+            assertEquals(2, host.runningGroups().size());
+        }
+    }
+
+    @Test
+    void theSlowCheckForDamageSkipsReservations() {
+        try (PaxosHost<?> host = start(oneHost())) {
+            LockSupport.parkNanos(Duration.ofSeconds(3).toNanos()); // A check is due after each second.
+
+            assertEquals(Set.of(1), created);
+            assertEquals(1, add(host, 2, 1));
+        }
+    }
+
+    @Test
+    void aGroupThatIsCreatedLaterStartsAtOnce() {
+        try (PaxosHost<?> host = start(oneHost())) {
+            host.createGroup(9, TIMEOUT).join();
+
+            eventually("it has started", () -> created.contains(9));
         }
     }
 
