@@ -366,16 +366,17 @@ public final class HostBuilder<M extends StateMachine> {
      * is false. A cluster with thousands of groups is then ready within seconds. Only the first replica of each host
      * starts. Each other group gets its files and its first leader at its first request.
      *
-     * <p>Until then, {@link GroupLayout#leader} is empty, and only the running host can back up the group. The host
-     * keeps an empty directory for the replica, which a copy of its disk must include.
+     * <p>Until then, {@link GroupLayout#leader} is empty, and only the running host can back up the group. A backup
+     * starts all groups.
      *
      * <p>Such a group begins with the agreed release 1, which rises only while all its hosts run. If one is down at the
      * first request, the group refuses the commands of later releases. So above release 1, call
      * {@link ReplicatedGroups#awaitRelease} or {@link PaxosHost#confirmRelease} once. Both start all groups.
      *
-     * <p>Pass the same value on all hosts, and at each start. A start without it starts all these groups. Run that, or
-     * {@link PaxosHost#settle}, before a rollback to 0.4.0. This setting needs dormancy. So {@link #start} refuses it
-     * together with leader tasks, a {@link NodeListener} or a {@code dormantAfter} of zero.
+     * <p>Set it on all hosts, also on those that join later. One host without it starts its groups on all hosts. Only a
+     * host's first start reads the setting. Release 0.4.0 refuses the directory until {@link PaxosHost#settle} has run.
+     * {@link #start} refuses the setting together with leader tasks, a {@link NodeListener} or a {@code dormantAfter}
+     * of zero.
      */
     public HostBuilder<M> dormantAtFounding(boolean isDormant) {
         this.dormantAtFounding = isDormant;

@@ -11,8 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.host.agent.HostIdentity;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
+import io.paxos.storage.FileStorage;
 import io.paxos.storage.FileTree;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.transaction.TransactionOutcome;
@@ -22,11 +24,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -103,10 +107,12 @@ class DormantFoundingTest {
     }
 
     @Test
-    void aStartWithoutTheSettingStartsAllGroups() throws IOException {
+    void aLaterStartNeedsNoSettingAndStartsAllGroupsOnlyWithoutDormancy() throws IOException {
         start(oneHost()).close();
+        start(oneHost().dormantAtFounding(false)).close();
+        assertEquals(Set.of(1), created);
 
-        try (PaxosHost<?> host = start(oneHost().dormantAtFounding(false))) {
+        try (PaxosHost<?> host = start(oneHost().dormantAtFounding(false).dormantAfter(Duration.ZERO))) {
             assertEquals(GROUPS, host.runningGroups().size());
         }
         assertEquals(List.of(), reservationsIn(home.resolve("n1")));
@@ -116,8 +122,11 @@ class DormantFoundingTest {
     void settlingGivesEachReplicaAnOrdinaryDirectory() throws IOException {
         start(oneHost()).close();
 
+        assertTrue(HostIdentity.read(new FileStorage(home.resolve("n1"))).usesReservations());
+
         PaxosHost.settle(home.resolve("n1"));
 
+        assertFalse(HostIdentity.read(new FileStorage(home.resolve("n1"))).usesReservations());
         assertEquals(List.of(), reservationsIn(home.resolve("n1")));
         assertEquals(
                 Set.of(0, 1, 2, 3, 4),
@@ -156,12 +165,47 @@ class DormantFoundingTest {
     }
 
     @Test
+    void aCopyWithoutEmptyDirectoriesKeepsAllVotes() throws IOException {
+        start(oneHost()).close();
+        Path copy = home.resolve("copy");
+        try (Stream<Path> entries = Files.walk(home.resolve("n1"))) {
+            for (Path file : entries.filter(Files::isRegularFile).toList()) {
+                Path target = copy.resolve(home.resolve("n1").relativize(file));
+                Files.createDirectories(target.getParent());
+                Files.copy(file, target);
+            }
+        }
+
+        try (PaxosHost<?> host = start(oneHost().directory(copy))) {
+            assertEquals(1, add(host, 3, 1));
+        }
+    }
+
+    @Test
+    void aListOfTransactionsStartsAGroupOnlyIfAVoterIsSilent() {
+        try (TestHostCluster<Accounts> hosts = threeHosts()) {
+            PaxosHost<Accounts> host = hosts.host(1);
+            eventually("all claims have arrived", () -> IntStream.rangeClosed(2, GROUPS)
+                    .allMatch(host.runtime().core.dormant()::isUnusedEverywhere));
+
+            assertEquals(Map.of(), host.listTransactions(TIMEOUT).join().uncoveredGroups());
+            assertEquals(Set.of(1), created);
+
+            hosts.kill(hosts.host(2));
+            eventually("the list asks all groups", () -> {
+                host.listTransactions(TIMEOUT).join();
+                return created.size() == GROUPS;
+            });
+        }
+    }
+
+    @Test
     void aLostDirectoryOrReservationIsALostVote() throws IOException {
         try (PaxosHost<?> host = start(oneHost())) {
             assertEquals(5, add(host, 2, 5));
         }
         new FileTree(PaxosHost.logDirectories(home.resolve("n1")).get(2)).delete("");
-        Files.delete(reservationsIn(home.resolve("n1")).get(0));
+        new FileTree(reservationsIn(home.resolve("n1")).get(0)).delete("");
 
         try (PaxosHost<?> host = oneHost().start()) {
             eventually("both votes are lost", () -> host.layout().groups().stream()
@@ -246,9 +290,10 @@ class DormantFoundingTest {
                             IOException.class, () -> host.restoreStoppedGroups(old, new BackupListener() {}, TIMEOUT))
                     .getMessage();
             assertTrue(message.contains("lacks groups 3, 4"), message);
-            assertTrue(message.contains("alone and without dormantAtFounding"), message);
+            assertTrue(message.contains("alone and with a dormantAfter of 0"), message);
 
-            PaxosHost<Accounts> survivor = lost.start(1, builder -> builder.dormantAtFounding(false));
+            PaxosHost<Accounts> survivor =
+                    lost.start(1, builder -> builder.dormantAtFounding(false).dormantAfter(Duration.ZERO));
             eventually("all replicas run", () -> survivor.runningGroups().size() == GROUPS);
             lost.stop(survivor);
 
@@ -266,7 +311,7 @@ class DormantFoundingTest {
         try (TestHostCluster<Accounts> hosts = threeHosts()) {
             for (int number : List.of(2, 3)) {
                 hosts.stop(hosts.host(number));
-                Files.delete(reservationsIn(hosts.directory(number)).get(0));
+                new FileTree(reservationsIn(hosts.directory(number)).get(0)).delete("");
             }
             hosts.start(2);
             hosts.start(3);
@@ -353,10 +398,10 @@ class DormantFoundingTest {
     }
 
     @Test
-    void oneHostWithoutTheSettingStartsAllItsGroups() {
+    void oneHostWithoutDormancyStartsAllItsGroups() {
         try (TestHostCluster<Accounts> hosts = threeHosts()) {
             hosts.stop(hosts.host(2));
-            hosts.start(2, host -> host.dormantAtFounding(false));
+            hosts.start(2, host -> host.dormantAtFounding(false).dormantAfter(Duration.ZERO));
 
             eventually("all replicas run", () -> hosts.hosts().stream()
                     .allMatch(host -> host.runningGroups().size() == GROUPS));

@@ -82,7 +82,7 @@ class HostCrashTest {
         }
 
         HostAgent newAgent() throws IOException {
-            var identity = new HostIdentity(SimulatedCluster.NAME, SELF, FoundingId.NONE);
+            var identity = new HostIdentity(SimulatedCluster.NAME, SELF, FoundingId.NONE, false);
             return HostParts.newAgent(identity, root, storage, this, random.split());
         }
 

@@ -135,7 +135,7 @@ public final class HostCore<N extends HostedNode> {
         this.journals = new HostJournals(storage, settings.journal(), log);
         this.memory = new MemoryFailures(root);
         var directories = new ReplicaDirectories(storage, journals, identity.cluster(), self);
-        this.dormant = new DormantReplicas(settings.dormancy(), root, beats, platform);
+        this.dormant = new DormantReplicas(settings.dormancy().forHost(identity), root, beats, platform);
         links.reportUnroutedTo(dormant::wake);
         this.agent = new HostAgent(settings.agent(), identity, root, directories, dormant, new AgentPorts(), random);
         this.relay = new Relay(

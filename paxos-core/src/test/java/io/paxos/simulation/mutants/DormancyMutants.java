@@ -29,7 +29,7 @@ final class DormancyMutants {
                         .in(
                                 "Reservation",
                                 "storage.rename(name(), replicaName());",
-                                "storage.rename(name(), replicaName()); storage.createEmpty(name());")
+                                "storage.rename(name(), replicaName()); storage.createReserved(name());")
                         .caughtBy("DormancySimulationTest#aFoundingInBulkMeetsCrashesAndMoves", REASON),
                 Mutant.of("replica-closes-under-caller", "V8", "a replica closes although a request has found it")
                         .in(REPLICAS, "demand.isRequested || demand.isKept", "demand.isKept")

@@ -283,7 +283,7 @@ public final class HostRestores {
         if (!lacking.isEmpty()) {
             HostFiles old = HostFiles.of(path).orElse(null);
             boolean hasReserved = old != null && !old.reservations().isEmpty();
-            String advice = ". If no other source has them, run the old host once, alone and without dormantAtFounding";
+            String advice = ". If no other source has them, run the old host once, alone and with a dormantAfter of 0";
             throw failure(reports, path + " lacks " + HostHealth.name(lacking) + (hasReserved ? advice : ""), null);
         }
         ClusterLayout layout = layouts.get();

@@ -54,7 +54,8 @@ public record HostDirectory(Storage root, Closeable lock, HostIdentity identity,
             if (HostIdentity.read(root) == null) {
                 requireNoData(configuration.directory());
             }
-            HostIdentity identity = HostIdentity.open(root, configuration.cluster(), configuration.node());
+            boolean reserves = configuration.coreSettings().dormancy().includesNewGroups();
+            HostIdentity identity = HostIdentity.open(root, configuration.cluster(), configuration.node(), reserves);
             boolean hasPlacement =
                     SegmentedJournal.isFormatted(new FileStorage(placementIn(configuration.directory())));
             if (!identity.founding().isNone() && !hasPlacement && !configuration.join()) {

@@ -40,6 +40,11 @@ public final class DormantReplicas {
      */
     public record DormancySettings(long unusedMillis, int replicasMin, boolean includesNewGroups) {
         public static final DormancySettings OFF = new DormancySettings(0, Integer.MAX_VALUE, false);
+
+        /** The directory's first start has decided about new groups. So a later start may omit that setting. */
+        public DormancySettings forHost(HostIdentity identity) {
+            return equals(OFF) ? OFF : new DormancySettings(unusedMillis, replicasMin, identity.usesReservations());
+        }
     }
 
     /** The services of the host's process. */
@@ -104,6 +109,17 @@ public final class DormantReplicas {
     public boolean contains(int group) {
         Entry entry = entries.get(group);
         return entry != null && entry.state != State.AWAITED;
+    }
+
+    /** Returns whether the replica is dormant, and all other voters claim the same. */
+    public boolean isUnusedEverywhere(int group) {
+        Entry entry = entries.get(group);
+        return entry != null
+                && entry.state == State.DORMANT
+                && beats.view(group, entry.row.peers(), List.of()).claims().values().stream()
+                                .filter(Claim::isDormant)
+                                .count()
+                        == entry.row.peers().size();
     }
 
     public boolean isEmpty() {

@@ -19,21 +19,29 @@ import org.jspecify.annotations.Nullable;
  * formatting it.
  *
  * @param founding the founding of the placement that the host's replicas belong to; {@link FoundingId#NONE} at first
+ * @param usesReservations whether replicas may be {@linkplain Reservation reserved}. Release 0.4.0 would count them as
+ *     lost, so the file then has version 3, which that release refuses
  */
-public record HostIdentity(ClusterId cluster, NodeId node, FoundingId founding) {
+public record HostIdentity(ClusterId cluster, NodeId node, FoundingId founding, boolean usesReservations) {
     private static final String FILE = "identity";
     private static final long MAGIC = 0x5041584f53494446L; // "PAXOSIDF"
     private static final int FORMAT_VERSION = 2;
+    private static final int RESERVATIONS_FORMAT_VERSION = 3;
     private static final int NODE_FORMAT_VERSION = 1;
     private static final int LENGTH_OFFSET = 8 + 2 + 2;
     private static final int FIXED_BYTES = LENGTH_OFFSET + 4 + 4 + 4 + 16 + 4;
     private static final int BYTES_MAX = 4_096;
 
-    /** Reads the identity in a locked directory, or writes a new one. Refuses the directory of another host. */
-    public static HostIdentity open(Storage root, ClusterId cluster, NodeId node) throws IOException {
+    /**
+     * Reads the identity in a locked directory, or writes a new one. Refuses the directory of another host.
+     *
+     * @param usesReservations counts only for a new identity
+     */
+    public static HostIdentity open(Storage root, ClusterId cluster, NodeId node, boolean usesReservations)
+            throws IOException {
         HostIdentity stored = read(root);
         if (stored == null) {
-            HostIdentity fresh = new HostIdentity(cluster, node, FoundingId.NONE);
+            HostIdentity fresh = new HostIdentity(cluster, node, FoundingId.NONE, usesReservations);
             fresh.write(root);
             return fresh;
         }
@@ -73,17 +81,26 @@ public record HostIdentity(ClusterId cluster, NodeId node, FoundingId founding) 
                             + ", but the placement to founding " + placement
                             + ". The cluster was founded again; move the whole directory away, or correct the peers");
         }
-        HostIdentity bound = new HostIdentity(cluster, node, placement);
+        HostIdentity bound = new HostIdentity(cluster, node, placement, usesReservations);
         if (founding.isNone()) {
             bound.write(root);
         }
         return bound;
     }
 
+    /** Lets release 0.4.0 open the locked directory. Call it after all reservations are redeemed. */
+    public static void endReservations(Storage root) throws IOException {
+        HostIdentity stored = read(root);
+        if (stored != null && stored.usesReservations) {
+            new HostIdentity(stored.cluster, stored.node, stored.founding, false).write(root);
+        }
+    }
+
     ByteBuffer encode() {
         byte[] name = cluster.name().getBytes(StandardCharsets.US_ASCII);
         ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + name.length);
-        out.putLong(MAGIC).putShort((short) FORMAT_VERSION).putShort((short) 0).putInt(out.capacity());
+        int version = usesReservations ? RESERVATIONS_FORMAT_VERSION : FORMAT_VERSION;
+        out.putLong(MAGIC).putShort((short) version).putShort((short) 0).putInt(out.capacity());
         out.putInt(name.length).put(name).putInt(node.number());
         out.putLong(founding.high()).putLong(founding.low());
         return out.putInt(Crc32c.of(out, 0, out.position())).flip();
@@ -103,7 +120,8 @@ public record HostIdentity(ClusterId cluster, NodeId node, FoundingId founding) 
                     JournalException.Kind.FOREIGN,
                     directory + " holds one log; start without --groups, or as a PaxosNode");
         }
-        if (version != FORMAT_VERSION || in.getShort(Long.BYTES + Short.BYTES) != 0) {
+        boolean usesReservations = version == RESERVATIONS_FORMAT_VERSION;
+        if ((version != FORMAT_VERSION && !usesReservations) || in.getShort(Long.BYTES + Short.BYTES) != 0) {
             throw new JournalException(
                     JournalException.Kind.UNSUPPORTED,
                     directory + ": the identity has format version " + version + ", which this release cannot read");
@@ -117,7 +135,8 @@ public record HostIdentity(ClusterId cluster, NodeId node, FoundingId founding) 
             return new HostIdentity(
                     new ClusterId(new String(name, StandardCharsets.US_ASCII)),
                     new NodeId(in.getInt()),
-                    new FoundingId(in.getLong(), in.getLong()));
+                    new FoundingId(in.getLong(), in.getLong()),
+                    usesReservations);
         } catch (IllegalArgumentException outOfRange) {
             throw damaged(directory);
         }

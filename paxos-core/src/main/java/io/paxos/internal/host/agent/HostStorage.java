@@ -25,8 +25,8 @@ public interface HostStorage {
         return 1_024;
     }
 
-    /** Creates an empty directory. The next {@link #force} makes it durable. */
-    void createEmpty(String name) throws IOException;
+    /** Creates the directory of a {@link Reservation}. The next {@link #force} makes it durable, but not its file. */
+    void createReserved(String name) throws IOException;
 
     /** Renames a directory atomically. The new name must be free. */
     void rename(String from, String to) throws IOException;

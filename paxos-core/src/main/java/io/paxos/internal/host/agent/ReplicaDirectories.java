@@ -198,7 +198,7 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
     /** Stores the reservations of new replicas with one force. */
     void reserve(List<Reservation> reservations) throws IOException {
         for (Reservation reservation : reservations) {
-            storage.createEmpty(reservation.name());
+            storage.createReserved(reservation.name());
         }
         storage.mark();
         storage.force();

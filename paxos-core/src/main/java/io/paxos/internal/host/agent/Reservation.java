@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An empty directory whose name holds the incarnation of a replica that has never started. A host stores thousands of
+ * A directory whose name holds the incarnation of a replica that has never started. A host stores thousands of
  * them with one force, and reports them like formatted directories.
  *
  * <p>One rename turns the reservation into the replica's directory, before the first start. So no reservation remains
@@ -29,6 +29,9 @@ import java.util.regex.Pattern;
  */
 public record Reservation(int group, long assignment, int hashSlotGroups, Incarnation incarnation) {
     public static final String SUFFIX = ".reserved";
+
+    /** An empty file in the directory, because some tools do not copy empty directories. */
+    public static final String FILE = "reserved";
 
     private static final Pattern NAME =
             Pattern.compile("([1-9]\\d{0,6})-([1-9]\\d{0,17})-(0|[1-9]\\d{0,4})-(?!0{16})([0-9a-f]{16})\\" + SUFFIX);
@@ -65,6 +68,9 @@ public record Reservation(int group, long assignment, int hashSlotGroups, Incarn
         Storage files = storage.directory(name());
         if (!SegmentedJournal.isFormatted(files)) {
             SegmentedJournal.format(files, nameIn(cluster), self, incarnation);
+        }
+        if (files.status(FILE) != null) {
+            files.delete(FILE);
         }
         storage.delete(replicaName());
         storage.rename(name(), replicaName());

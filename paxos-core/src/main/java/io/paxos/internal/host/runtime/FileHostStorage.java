@@ -4,6 +4,7 @@ package io.paxos.internal.host.runtime;
 import io.paxos.hostlog.HostLog;
 import io.paxos.internal.host.agent.HostStorage;
 import io.paxos.internal.host.agent.ReplicaDirectory;
+import io.paxos.internal.host.agent.Reservation;
 import io.paxos.snapshot.StoreArchive;
 import io.paxos.storage.DirectoryTree;
 import io.paxos.storage.FileStorage;
@@ -79,8 +80,9 @@ public final class FileHostStorage implements HostStorage {
     }
 
     @Override
-    public void createEmpty(String name) throws IOException {
+    public void createReserved(String name) throws IOException {
         tree.createDirectory(name);
+        tree.create(name + "/" + Reservation.FILE).close();
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.paxos.internal.simulation.host;
 import io.paxos.internal.base.jvm.Pass;
 import io.paxos.internal.host.HostCore;
 import io.paxos.internal.host.HostPlatform;
+import io.paxos.internal.host.HostSettings;
 import io.paxos.internal.host.agent.CapacitySource;
 import io.paxos.internal.host.agent.HostIdentity;
 import io.paxos.internal.host.agent.HostPorts;
@@ -75,9 +76,10 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
         this.logWriter = new SimulatedHostLogWriter(this, host, cluster);
         this.relayThread = new SimulatedRelayThread(this, cluster.scheduler());
         this.random = host.random;
-        HostIdentity identity = HostIdentity.open(root, SimulatedCluster.NAME, host.id());
-        this.core = new HostCore<>(
-                cluster.settingsOf(host.id()), identity, root, host.storage(), transport, this, random.split());
+        HostSettings settings = cluster.settingsOf(host.id());
+        HostIdentity identity = HostIdentity.open(
+                root, SimulatedCluster.NAME, host.id(), settings.dormancy().includesNewGroups());
+        this.core = new HostCore<>(settings, identity, root, host.storage(), transport, this, random.split());
         if (cluster.hasFaults() && random.nextBoolean()) {
             view = cluster.checks().drawEarlierPlacement(random);
             freezePlacement();

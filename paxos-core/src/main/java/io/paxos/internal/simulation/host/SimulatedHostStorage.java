@@ -93,9 +93,9 @@ public final class SimulatedHostStorage implements HostStorage {
     }
 
     @Override
-    public void createEmpty(String name) throws IOException {
+    public void createReserved(String name) throws IOException {
         power.failIfPowerIsCut();
-        var unused = directory(name);
+        directory(name).create(Reservation.FILE).close();
     }
 
     @Override

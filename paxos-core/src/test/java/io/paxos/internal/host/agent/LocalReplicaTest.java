@@ -285,8 +285,8 @@ class LocalReplicaTest {
         }
 
         @Override
-        public void createEmpty(String name) throws IOException {
-            files.createEmpty(name);
+        public void createReserved(String name) throws IOException {
+            files.createReserved(name);
         }
 
         @Override

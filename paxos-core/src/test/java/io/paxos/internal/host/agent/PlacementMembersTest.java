@@ -71,9 +71,17 @@ class PlacementMembersTest {
     }
 
     @Test
+    void theIdentityOfAHostWithReservationsHasVersionThree() throws IOException {
+        ByteBuffer sample = ByteBuffer.wrap(GoldenFile.read("placement", "identity-v3.hex"));
+        HostIdentity identity = new HostIdentity(new ClusterId("orders"), new NodeId(3), new FoundingId(5, 6), true);
+        assertEquals(sample, identity.encode());
+        assertEquals(identity, HostIdentity.decode(sample, "directory"));
+    }
+
+    @Test
     void theHostsIdentityKeepsItsEncoding() throws IOException {
         ByteBuffer sample = ByteBuffer.wrap(GoldenFile.read("placement", "identity-v2.hex"));
-        HostIdentity identity = new HostIdentity(new ClusterId("orders"), new NodeId(3), new FoundingId(5, 6));
+        HostIdentity identity = new HostIdentity(new ClusterId("orders"), new NodeId(3), new FoundingId(5, 6), false);
         assertEquals(sample, identity.encode());
         assertEquals(identity, HostIdentity.decode(sample, "directory"));
     }
