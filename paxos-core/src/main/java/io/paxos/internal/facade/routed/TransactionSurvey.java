@@ -37,7 +37,16 @@ public final class TransactionSurvey {
     }
 
     public CompletableFuture<TransactionListing> run() {
-        return relay.groupNumbers().thenCompose(groups -> ask(groups, reports)).thenCompose(done -> confirmLocks());
+        return relay.groupNumbers()
+                .thenCompose(groups -> ask(withoutUnused(groups), reports))
+                .thenCompose(done -> confirmLocks());
+    }
+
+    /** A dormant group has no lock, transaction or message, and a question would start it. */
+    private List<Integer> withoutUnused(List<Integer> groups) {
+        return groups.stream()
+                .filter(group -> !relay.host.core.dormant().isUnusedEverywhere(group))
+                .toList();
     }
 
     private CompletableFuture<Void> ask(List<Integer> groups, Map<Integer, ExchangeReport> answers) {
