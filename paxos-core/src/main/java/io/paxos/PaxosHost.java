@@ -395,7 +395,8 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     /**
      * Like {@link #restoreGroup(int, Path, BackupListener, Duration)}.
      *
-     * @param isForced accepts the {@link #restoreRisk}. Otherwise that causes an {@link IllegalArgumentException}
+     * @param isForced accepts the {@link #restoreRisk}. Otherwise that causes an {@link IllegalArgumentException}.
+     *     It also accepts an empty log as the source, although other voters may have stored commands
      */
     public RestoreReport restoreGroup(
             int group, Path source, BackupListener listener, Duration timeout, boolean isForced)
@@ -432,7 +433,8 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     /**
      * Like {@link #restoreStoppedGroups(Path, BackupListener, Duration)}.
      *
-     * @param isForced accepts the {@link #restoreRisk}. It exists here too, because the backups show different moments
+     * @param isForced accepts the {@link #restoreRisk}. It exists here too, because the backups show different moments.
+     *     It also accepts an empty log as the source of a group
      */
     public SortedMap<Integer, RestoreReport> restoreStoppedGroups(
             Path source, BackupListener listener, Duration timeout, boolean isForced)

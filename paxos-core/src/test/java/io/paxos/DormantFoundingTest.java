@@ -80,6 +80,16 @@ class DormantFoundingTest {
         return Accounts.nameIn("a", new HashSlotRange((group - 1) * hashSlots, hashSlots));
     }
 
+    private Path copyOfGroup2(Path host) throws IOException {
+        Path copy = Files.createDirectory(home.resolve("copy"));
+        try (Stream<Path> files = Files.list(PaxosHost.logDirectories(host).get(2))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+        return copy;
+    }
+
     private static List<Path> reservationsIn(Path host) throws IOException {
         try (Stream<Path> entries = Files.list(host.resolve("groups"))) {
             return entries.filter(entry -> entry.toString().endsWith(".reserved"))
@@ -282,6 +292,13 @@ class DormantFoundingTest {
         try (TestHostCluster<Accounts> lost = threeHosts();
                 PaxosHost<?> host = oneHost().restoring(true).start()) {
             assertEquals(5, add(lost.host(1), 2, 5));
+            // The other two hosts can acknowledge the command before the survivor has stored it.
+            lost.host(1)
+                    .group(2)
+                    .orElseThrow()
+                    .node()
+                    .query(ReadLevel.LINEARIZABLE, Accounts.sum())
+                    .join();
             lost.hosts().forEach(lost::kill);
             Path old = lost.directory(1);
             eventually("the groups are planned", () -> host.layout().groups().size() == GROUPS);
@@ -297,9 +314,13 @@ class DormantFoundingTest {
             eventually("all replicas run", () -> survivor.runningGroups().size() == GROUPS);
             lost.stop(survivor);
 
+            message = assertThrows(
+                            IOException.class, () -> host.restoreStoppedGroups(old, new BackupListener() {}, TIMEOUT))
+                    .getMessage();
+            assertTrue(message.contains("but other voters may have"), message);
             assertEquals(
                     Set.of(3, 4),
-                    host.restoreStoppedGroups(old, new BackupListener() {}, TIMEOUT)
+                    host.restoreStoppedGroups(old, new BackupListener() {}, TIMEOUT, true)
                             .keySet());
             assertEquals(6, add(host, 2, 1));
             assertEquals(1, add(host, 3, 1));
@@ -331,10 +352,41 @@ class DormantFoundingTest {
             Path joiner = hosts.directory(2);
             eventually("the new replica runs", () -> hosts.host(2).group(2).isPresent());
             assertThrows(IOException.class, () -> hosts.host(2).restoreGroup(2, joiner, listener, TIMEOUT));
+            hosts.stop(hosts.host(2));
+            Path copy = copyOfGroup2(joiner);
+            hosts.start(2);
+            assertThrows(IOException.class, () -> survivor.restoreGroup(2, copy, listener, TIMEOUT, true));
             survivor.restoreGroup(2, hosts.directory(1), listener, TIMEOUT);
 
-            assertTrue(warnings.stream().anyMatch(text -> text.endsWith("the restored group is empty")), "" + warnings);
+            assertTrue(
+                    warnings.stream().anyMatch(text -> text.contains("is empty. Another survivor may")), "" + warnings);
             assertEquals(1, add(survivor, 2, 1));
+        }
+    }
+
+    @Test
+    void anEmptyLogReplacesAcknowledgedCommandsOnlyByForce() throws Exception {
+        try (TestHostCluster<Accounts> hosts = threeHosts()) {
+            hosts.hosts().forEach(hosts::stop);
+            PaxosHost<Accounts> alone =
+                    hosts.start(3, builder -> builder.dormantAtFounding(false).dormantAfter(Duration.ZERO));
+            eventually("all replicas run", () -> alone.runningGroups().size() == GROUPS);
+            hosts.stop(alone);
+            Path empty = copyOfGroup2(hosts.directory(3));
+            PaxosHost<Accounts> host = hosts.startAll().host(1);
+            assertEquals(5, add(host, 2, 5));
+            eventually(
+                    "it has a leader",
+                    () -> host.layout().group(2).orElseThrow().leader().isPresent());
+            BackupListener listener = new BackupListener() {};
+
+            String message = assertThrows(IOException.class, () -> host.restoreGroup(2, empty, listener, TIMEOUT))
+                    .getMessage();
+
+            assertTrue(message.contains("but other voters may have"), message);
+            assertEquals(6, add(host, 2, 1));
+            host.restoreGroup(2, empty, listener, TIMEOUT, true);
+            assertEquals(1, add(host, 2, 1));
         }
     }
 

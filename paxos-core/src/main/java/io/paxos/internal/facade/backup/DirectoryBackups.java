@@ -114,12 +114,12 @@ public final class DirectoryBackups {
     }
 
     /** Throws if a group cannot be restored from this directory, whose node may be running. */
-    static void checkDirectory(Path source, ClusterId cluster, NodeId node, Consumer<ClusterId> groupCheck)
+    static void checkDirectory(Path source, ClusterId cluster, NodeId node, Consumer<RestoreWriter> setup)
             throws IOException {
         FileStorage files = new FileStorage(source);
         var writer = new RestoreWriter(
                 files, cluster, node, new SecureRandom(), 0, new ListenerObserver(new BackupListener() {}));
-        writer.restoreAsGroup(groupCheck);
+        setup.accept(writer);
         writer.checkDirectory(files, DirectoryProbes.hasStore(source));
     }
 

@@ -23,6 +23,7 @@ import io.paxos.internal.host.placement.Plan;
 import io.paxos.internal.host.placement.PlannedHost;
 import io.paxos.internal.host.placement.ReplicaRecord;
 import io.paxos.internal.host.runtime.FileHostStorage;
+import io.paxos.internal.node.backup.RestoreWriter;
 import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Founding;
@@ -58,7 +59,8 @@ record GroupRestore(
         long attempt,
         Duration timeout,
         BackupListener listener,
-        @Nullable HashSlotRange heldHashSlots) {
+        @Nullable HashSlotRange heldHashSlots,
+        boolean acceptsEmptyLog) {
 
     /** How many election timeouts a restore waits for a host that it does not reach. */
     private static final int RECONNECT_TIMEOUTS = 10;
@@ -128,7 +130,7 @@ record GroupRestore(
         if (Files.isDirectory(own.path())) {
             GroupRecord.Log log = log();
             if (log != null) {
-                DirectoryBackups.checkDirectory(own.path(), nameOfGroup().toClusterId(), self(), this::checkSource);
+                DirectoryBackups.checkDirectory(own.path(), nameOfGroup().toClusterId(), self(), this::addChecks);
                 requireStateMachine(DirectoryProbes.hasStore(own.path()));
                 own.requireComplete(log, timeout);
                 own.requireSpace();
@@ -206,7 +208,7 @@ record GroupRestore(
         ClusterId name = nameOfGroup().toClusterId();
         RestoreReport report = DirectoryBackups.restoreAt(nowMicros, source, staged, name, self(), listener, writer -> {
             writer.resetCommitTime(host.core.commitClock().seenMicros()); // A future time would spread to all groups.
-            writer.restoreAsGroup(this::checkSource);
+            addChecks(writer);
             Optional.ofNullable(known.range()).ifPresent(writer::restrictTo);
         });
         requireStateMachine(DirectoryProbes.storesIn(staged).exists(DirectoryTree.ROOT));
@@ -219,6 +221,13 @@ record GroupRestore(
         if (held != null && (owned.count() == 0 || !held.encloses(owned))) {
             throw new IllegalArgumentException("the source holds the hash slots " + held + ", but group " + group
                     + " owns " + owned + "; restore all groups of a split cluster together");
+        }
+    }
+
+    private void addChecks(RestoreWriter writer) {
+        writer.restoreAsGroup(this::checkSource);
+        if (!acceptsEmptyLog) {
+            writer.refuseEmptyLog();
         }
     }
 

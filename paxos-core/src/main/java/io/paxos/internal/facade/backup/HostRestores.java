@@ -67,7 +67,7 @@ public final class HostRestores {
         try {
             RestoreSource source = new RestoreSource(path);
             checkRisk(usesExchange(List.of(group), source, listener, timeout), "", isForced, listener);
-            return restore(group, source, listener, timeout);
+            return restore(group, source, listener, timeout, isForced);
         } finally {
             isRestoring.set(false);
         }
@@ -109,7 +109,7 @@ public final class HostRestores {
             }
             // No other group may start yet, because it would deliver its messages to the wrong state.
             requireNoneCreated(created, new TreeMap<>());
-            SortedMap<Integer, RestoreReport> reports = restoreEach(source, listener, timeout);
+            SortedMap<Integer, RestoreReport> reports = restoreEach(source, listener, timeout, isForced);
             requireNoneCreated(createdGroups(source, listener, timeout), reports);
             requireComplete(path, source, reports);
             return Collections.unmodifiableSortedMap(reports);
@@ -258,7 +258,8 @@ public final class HostRestores {
     }
 
     private SortedMap<Integer, RestoreReport> restoreEach(
-            RestoreSource source, BackupListener listener, Duration timeout) throws IOException, InterruptedException {
+            RestoreSource source, BackupListener listener, Duration timeout, boolean isForced)
+            throws IOException, InterruptedException {
         SortedMap<Integer, RestoreReport> reports = new TreeMap<>();
         for (int group : source.groups()) {
             if (layouts.get().group(group).filter(HostRestores::isStopped).isEmpty()) {
@@ -266,7 +267,7 @@ public final class HostRestores {
             }
             try {
                 listener.groupBegins(group);
-                reports.put(group, restore(group, source, listener, timeout));
+                reports.put(group, restore(group, source, listener, timeout, isForced));
             } catch (IOException | PaxosException | IllegalArgumentException | IllegalStateException failed) {
                 if (reports.isEmpty() && failed instanceof IllegalArgumentException invalid) {
                     throw invalid;
@@ -313,13 +314,18 @@ public final class HostRestores {
         return group.state() == GroupLayout.State.STOPPED;
     }
 
-    private RestoreReport restore(int group, RestoreSource source, BackupListener listener, Duration timeout)
+    private RestoreReport restore(
+            int group, RestoreSource source, BackupListener listener, Duration timeout, boolean isForced)
             throws IOException, InterruptedException {
         BackupObserver observer = new ListenerObserver(listener);
         Path path = source.pathOf(group, observer);
         HashSlotRange held = source.hashSlotsOf(group, observer);
-        RestoreReport report =
-                new GroupRestore(host, plans, group, attempts.incrementAndGet(), timeout, listener, held).run(path);
+        // A stopped group has no log, so the placement cannot confirm that it has never had a leader.
+        GroupRecord known = host.placement().groups().get(group);
+        boolean acceptsEmptyLog = isForced || (known != null && known.log() != null && !known.hasHadLeader());
+        RestoreReport report = new GroupRestore(
+                        host, plans, group, attempts.incrementAndGet(), timeout, listener, held, acceptsEmptyLog)
+                .run(path);
         if (report.uncertainSlots() > 0) {
             listener.warning("the slots after " + report.certainSlot() + " come from votes. They may hold commands that"
                     + " were never acknowledged, and lack acknowledged ones");

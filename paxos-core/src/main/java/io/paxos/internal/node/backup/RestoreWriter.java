@@ -61,6 +61,7 @@ public final class RestoreWriter {
     private final RestoreTiming timing;
     private @Nullable Consumer<ClusterId> groupCheck;
     private @Nullable GroupRange range;
+    private boolean refusesEmptyLog;
     private Consumer<byte[]> tableCheck = tables -> {};
 
     /**
@@ -179,7 +180,12 @@ public final class RestoreWriter {
         boolean isEmpty = log.highestSlot() == 0 && log.damage().isEmpty();
         MemberId owner = SurvivingLog.ownerOf(source).member();
         if (isEmpty && log.floor() == 0 && groupCheck != null && founders.isVoter(owner)) {
-            observer.warning(source + " has never stored a command, so the restored group is empty");
+            checkIo(
+                    !refusesEmptyLog,
+                    source + " has never stored a command, but other voters may have; use another survivor or a"
+                            + " backup. To restore an empty group, add --force, or pass isForced");
+            observer.warning(source + " has never stored a command, so the restored group is empty. Another survivor"
+                    + " may hold acknowledged commands");
         } else if (log.chosenFrom(1).isEmpty() && log.voteIn(1) == null) {
             throw new IOException(source
                     + " holds neither an intact snapshot nor the start of the log; mount its store if it has"
@@ -213,6 +219,11 @@ public final class RestoreWriter {
     public void restoreAsGroup(Consumer<ClusterId> check) {
         groupCheck = check;
         timing.isGroup = true;
+    }
+
+    /** Refuses the empty log of a founder, because the other voters may have acknowledged commands without it. */
+    public void refuseEmptyLog() {
+        refusesEmptyLog = true;
     }
 
     /** Sets a check of the source's encoded tables. It throws if the rules of the new log could not load them. */
