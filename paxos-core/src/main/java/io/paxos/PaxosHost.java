@@ -450,8 +450,8 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     // ---- transactions and messages ----
 
     /**
-     * Lists the old locks, the open transactions and the outboxes of the whole cluster. This wakes every group. The
-     * future fails if the placement has no quorum.
+     * Lists the old locks, the open transactions and the outboxes of the whole cluster. This wakes the groups, except
+     * most of this host's dormant ones. The future fails if the placement has no quorum.
      *
      * @param timeout bounds the wait for each answer. The result names the groups that have not answered
      */

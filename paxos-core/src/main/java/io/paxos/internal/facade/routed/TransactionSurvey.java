@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
@@ -30,6 +31,7 @@ public final class TransactionSurvey {
     private final Duration timeout;
     private final Map<Integer, ExchangeReport> reports = new ConcurrentSkipListMap<>();
     private final SortedMap<Integer, String> uncovered = new ConcurrentSkipListMap<>();
+    private final Set<Integer> unasked = ConcurrentHashMap.newKeySet();
 
     public TransactionSurvey(HostRelay relay, Duration timeout) {
         this.relay = relay;
@@ -39,13 +41,22 @@ public final class TransactionSurvey {
     public CompletableFuture<TransactionListing> run() {
         return relay.groupNumbers()
                 .thenCompose(groups -> ask(withoutUnused(groups), reports))
+                .thenCompose(done -> ask(unaskedCoordinators(), reports))
                 .thenCompose(done -> confirmLocks());
     }
 
     /** A dormant group has no lock, transaction or message, and a question would start it. */
     private List<Integer> withoutUnused(List<Integer> groups) {
-        return groups.stream()
-                .filter(group -> !relay.host.core.dormant().isUnusedEverywhere(group))
+        groups.stream().filter(relay.host.core.dormant()::isUnusedEverywhere).forEach(unasked::add);
+        return groups.stream().filter(group -> !unasked.contains(group)).toList();
+    }
+
+    /** Only its coordinator can explain a lock. Any other group that stays unasked has begun its transactions later. */
+    private List<Integer> unaskedCoordinators() {
+        return reports.values().stream()
+                .flatMap(report -> report.locks().stream())
+                .map(lock -> lock.owner().coordinator())
+                .filter(unasked::remove)
                 .toList();
     }
 
@@ -102,7 +113,9 @@ public final class TransactionSurvey {
         String id = ExchangeReport.textOf(lock.owner().position());
         ExchangeReport report = reports.get(coordinator);
         CoordinatorState state;
-        if (report == null) {
+        if (unasked.contains(coordinator)) {
+            state = CoordinatorState.WAITING;
+        } else if (report == null) {
             state = uncovered.containsKey(coordinator) ? CoordinatorState.UNREACHABLE : CoordinatorState.MISSING;
         } else {
             boolean beganLater = lock.owner().position().slot() > report.slot();

@@ -21,6 +21,7 @@ import io.paxos.Metric;
 import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.SumStore;
+import io.paxos.internal.host.agent.DormantReplicas;
 import io.paxos.internal.host.backup.RestoreSource;
 import io.paxos.model.Entry;
 import io.paxos.model.GroupMessage;
@@ -238,6 +239,25 @@ class AcrossGroupsOperationsTest {
             host.restoreGroup(1, backups, LISTENER, TIMEOUT, true);
             awaitNothingOpen(hosts);
             assertEquals(7, balance(host, CAT));
+        }
+    }
+
+    @Test
+    void aDormantCoordinatorIsNotMissing() throws Exception {
+        try (var hosts = threeGroups()
+                .configure(builder -> builder.dormantAfter(Duration.ofMillis(1)))
+                .start()) {
+            PaxosHost<Accounts> host = hosts.host(1);
+            host.restoreGroup(2, backUpDuringPayment(hosts), LISTENER, TIMEOUT, true);
+            hosts.await("the lock is old", () -> !oldLocks(host).isEmpty());
+            for (int group = 4; group <= 32; group++) { // With fewer groups, no replica becomes dormant.
+                host.createGroup(group, TIMEOUT).join();
+            }
+            PaxosHost<Accounts> restarted = hosts.restart(host); // The backup has asked to keep group 1 running.
+            DormantReplicas dormant = Internals.runtimeOf(restarted).core.dormant();
+            hosts.await("the coordinator is dormant", () -> dormant.isUnusedEverywhere(1));
+
+            assertEquals(CoordinatorState.FORGOTTEN, oldLocks(restarted).get(0).coordinatorState());
         }
     }
 
