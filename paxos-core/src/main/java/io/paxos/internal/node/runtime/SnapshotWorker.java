@@ -67,7 +67,7 @@ final class SnapshotWorker implements SnapshotTasks.Owner {
     /** The threads of preparations that may still run. Only the snapshot thread uses this list. */
     private final List<Thread> restoreThreads = new ArrayList<>();
 
-    /** The last transfer, unless it has succeeded or failed. Only the snapshot thread uses this field. */
+    /** The last transfer, unless it has ended or become needless. Only the snapshot thread uses this field. */
     private SnapshotId unfinished = SnapshotId.NONE;
 
     /** The current step of a task. Only the snapshot thread uses this field. */
@@ -328,6 +328,11 @@ final class SnapshotWorker implements SnapshotTasks.Owner {
             restoreLoggedMillis = nowMillis;
             LOG.info("{}: has restored {} % of snapshot {}", node, 100 * bytes / id.bytes(), id);
         }
+    }
+
+    @Override
+    public void onCaughtUp() {
+        unfinished = SnapshotId.NONE;
     }
 
     @Override

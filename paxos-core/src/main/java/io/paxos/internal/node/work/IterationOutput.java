@@ -192,8 +192,8 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
     }
 
     @Override
-    public void stopReceiving() {
-        addSnapshotTask(new SnapshotTask.StopReceiving());
+    public void stopReceiving(boolean hasCaughtUp) {
+        addSnapshotTask(new SnapshotTask.StopReceiving(hasCaughtUp));
     }
 
     @Override

@@ -41,5 +41,5 @@ public sealed interface SnapshotTask {
     record Finish(SnapshotId id) implements SnapshotTask {}
 
     /** Closes the file of the incoming snapshot. */
-    record StopReceiving() implements SnapshotTask {}
+    record StopReceiving(boolean hasCaughtUp) implements SnapshotTask {}
 }

@@ -97,6 +97,9 @@ public final class SnapshotTasks {
         /** A restore has read this many bytes of the snapshot. Called for each chunk. */
         default void onRestoreProgress(SnapshotId id, long bytes) {}
 
+        /** The node has cancelled a transfer, because the log has provided the snapshot's slots. */
+        default void onCaughtUp() {}
+
         default void onReceived(SnapshotId id) {}
 
         default void onReceiveFailed(SnapshotId id, IOException failure) {}
@@ -171,8 +174,11 @@ public final class SnapshotTasks {
             pieces.consume(store.piece().memory(), () -> runReceiveStep(store.id(), () -> store(store)));
         } else if (task instanceof SnapshotTask.Finish finish) {
             runReceiveStep(finish.id(), () -> finish(finish.id(), applyQueue));
-        } else if (task instanceof SnapshotTask.StopReceiving) {
+        } else if (task instanceof SnapshotTask.StopReceiving stop) {
             stopReceiving();
+            if (stop.hasCaughtUp()) {
+                owner.onCaughtUp();
+            }
         } else {
             keeper.runFileStep(task, applyQueue);
         }

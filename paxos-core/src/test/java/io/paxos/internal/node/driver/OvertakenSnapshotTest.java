@@ -31,14 +31,14 @@ class OvertakenSnapshotTest {
     void snapshotOfAnAppliedSlotIsNotPublished() {
         SnapshotId id = beginFetchOfTheNextSlot();
         snapshots.onSnapshotNeeded(new Notice.SnapshotNeeded(source, id.slot() + 100));
-        assertEquals(List.of(new SnapshotTask.StopReceiving()), chooseSlotAndStore(id));
+        assertEquals(List.of(new SnapshotTask.StopReceiving(true)), chooseSlotAndStore(id));
     }
 
     @Test
     void snapshotOfASlotThatWaitsForTheStateMachineIsNotPublished() {
         SnapshotId id = beginFetchOfTheNextSlot();
         node.applyStuck = true;
-        assertEquals(List.of(new SnapshotTask.StopReceiving()), chooseSlotAndStore(id));
+        assertEquals(List.of(new SnapshotTask.StopReceiving(true)), chooseSlotAndStore(id));
     }
 
     private SnapshotId beginFetchOfTheNextSlot() {

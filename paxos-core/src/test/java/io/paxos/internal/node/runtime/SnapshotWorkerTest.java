@@ -40,9 +40,10 @@ public class SnapshotWorkerTest {
     Path directory;
 
     @Test
-    void onlyATransferThatReplacesAnUnfinishedOneIsAWarning() {
+    void onlyATransferThatReplacesAnUnfinishedOneIsAWarning() throws IOException {
         StopSignal stop = new StopSignal();
         SnapshotWorker worker = newWorker(stop);
+        var tasks = MemorySnapshotTasks.on(SnapshotStore.open(new FileStorage(directory)), report -> {}, worker);
         Logger logger = (Logger) LoggerFactory.getLogger(SnapshotWorker.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
@@ -53,7 +54,10 @@ public class SnapshotWorkerTest {
             worker.onReceiving(new SnapshotId(20, 5_000, 1), 0);
             worker.onReceived(new SnapshotId(20, 5_000, 1));
             worker.onReceiving(new SnapshotId(30, 5_000, 1), 0);
+            tasks.run(new SnapshotTask.StopReceiving(false), install -> {});
             worker.onReceiving(new SnapshotId(25, 5_000, 1), 0);
+            tasks.run(new SnapshotTask.StopReceiving(true), install -> {});
+            worker.onReceiving(new SnapshotId(40, 5_000, 1), 0);
         } finally {
             logger.detachAppender(log);
         }
@@ -120,7 +124,7 @@ public class SnapshotWorkerTest {
         snapshotWorker.put(
                 new SnapshotTask.Store(first, 10, Value.of(new byte[10]))); // a late piece of the abandoned snapshot
         snapshotWorker.put(new SnapshotTask.Receive(first));
-        snapshotWorker.put(new SnapshotTask.StopReceiving());
+        snapshotWorker.put(new SnapshotTask.StopReceiving(false));
         snapshotWorker.put(
                 new SnapshotTask.Store(first, 20, Value.of(new byte[10]))); // not answered: its file is closed
         snapshotWorker.put(new SnapshotTask.Receive(first));

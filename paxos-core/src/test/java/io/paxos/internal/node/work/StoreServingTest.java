@@ -250,7 +250,7 @@ class StoreServingTest {
     void abandonedTransferIsDeletedWhenTheStoreHasOvertakenIt() throws IOException {
         SnapshotId partial = new SnapshotId(status().applied() + 1, 9_000, 1);
         node.held.queueSnapshotTask(new SnapshotTask.Receive(partial));
-        node.held.queueSnapshotTask(new SnapshotTask.StopReceiving());
+        node.held.queueSnapshotTask(new SnapshotTask.StopReceiving(false));
         run(KEPT_MILLIS);
         assertEquals(partial, node.workers.snapshots().files.store().partial());
         submit(12);

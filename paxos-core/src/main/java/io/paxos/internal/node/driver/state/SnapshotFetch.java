@@ -221,7 +221,7 @@ final class SnapshotFetch {
     /** Cancels the fetch if the needed slots have been applied from the log. */
     void onApplied(long slot) {
         if (floor > 0 && slot >= floor && state != State.INSTALLING) {
-            stopReceiving();
+            stopReceiving(true);
             reset();
         }
     }
@@ -232,15 +232,15 @@ final class SnapshotFetch {
      */
     void cancelIfOvertaken(long lastFedSlot) {
         if (filesOpen && id.slot() <= lastFedSlot && state != State.INSTALLING) {
-            stopReceiving();
+            stopReceiving(true);
             reset();
         }
     }
 
-    private void stopReceiving() {
+    private void stopReceiving(boolean hasCaughtUp) {
         if (filesOpen) {
             filesOpen = false;
-            ports.stopReceiving();
+            ports.stopReceiving(hasCaughtUp);
         }
     }
 
@@ -332,7 +332,7 @@ final class SnapshotFetch {
                 return;
             }
             partial = SnapshotId.NONE; // no member has it, so fetch the newest instead
-            stopReceiving();
+            stopReceiving(false);
             stored = 0;
             sources.beginRound();
             askSource(source, nowMillis);

@@ -65,8 +65,12 @@ public interface SnapshotPorts {
      */
     void store(SnapshotId id, long offset, Value piece);
 
-    /** Closes the files of the snapshot being received, and keeps their content. Reports no result. */
-    void stopReceiving();
+    /**
+     * Closes the files of the snapshot being received, and keeps their content. Reports no result.
+     *
+     * @param hasCaughtUp whether the log has provided the snapshot's slots
+     */
+    void stopReceiving(boolean hasCaughtUp);
 
     /**
      * Verifies a completely received snapshot and makes it durable. Restores from it after all slots queued so far,

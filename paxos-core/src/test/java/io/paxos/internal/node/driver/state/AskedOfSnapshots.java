@@ -67,8 +67,8 @@ final class AskedOfSnapshots implements SnapshotPorts {
     }
 
     @Override
-    public void stopReceiving() {
-        asked.add("stop receiving");
+    public void stopReceiving(boolean hasCaughtUp) {
+        asked.add(hasCaughtUp ? "stop after catching up" : "stop receiving");
     }
 
     @Override

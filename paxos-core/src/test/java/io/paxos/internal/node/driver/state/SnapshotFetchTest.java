@@ -382,7 +382,7 @@ class SnapshotFetchTest {
         assertEquals(List.of(), takeAsked());
         begun();
         fetch.onApplied(25);
-        assertEquals(List.of("stop receiving"), ports.take());
+        assertEquals(List.of("stop after catching up"), ports.take());
         fetch.onTime(10_000);
         assertEquals(List.of(), takeAsked());
     }
