@@ -107,15 +107,18 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     InboundConnection(TransportContext local, PeerListener listener) {
         this.local = local;
         this.listener = listener;
-        setCumulator((allocator, collected, in) -> MERGE_CUMULATOR.cumulate(allocator, toHeapIfShort(collected), in));
+        setCumulator(
+                (allocator, collected, in) -> MERGE_CUMULATOR.cumulate(allocator, toHeapIfShort(collected, in), in));
     }
 
     /** A growing buffer briefly needs three times the size of its frame. Without that memory, each repetition fails. */
-    private ByteBuf toHeapIfShort(ByteBuf collected) {
+    private ByteBuf toHeapIfShort(ByteBuf collected, ByteBuf in) {
         if (!local.pieces().isMemoryShort() || !collected.isDirect() || !collected.isReadable()) {
             return collected;
         }
-        ByteBuf copy = Unpooled.buffer().writeBytes(collected);
+        // The merge must not allocate. After a failure there, the decoder would release the old buffer again.
+        ByteBuf copy =
+                Unpooled.buffer(collected.readableBytes() + in.readableBytes()).writeBytes(collected);
         collected.release();
         return copy;
     }
