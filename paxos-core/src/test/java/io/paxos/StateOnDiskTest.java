@@ -342,11 +342,12 @@ class StateOnDiskTest {
     void storeBelowTheFloorIsNotCopiedForABackup() throws IOException {
         try (TestCluster<SumStore> cluster = cluster(1)) {
             addUntilTrimmed(cluster.node(1), 0);
+            long outdatedSlot = cluster.node(1).status().applied();
             cluster.stop(cluster.node(1));
             Path file = cluster.directory(1).resolve("store/current/sum");
             byte[] outdated = Files.readAllBytes(file);
             PaxosNode node = cluster.start(1, new SumStore(), builder -> {});
-            addUntilTrimmed(node, 50);
+            addUntilTrimmed(node, outdatedSlot + 50);
             cluster.stop(node);
             Files.write(file, outdated);
 

@@ -383,14 +383,13 @@ class PaxosAutoConfigurationTest {
             voters            |               | paxos.voters: missing
             peers             |               | paxos.peers: missing
             directory         |               | paxos.directory: missing
-            format            |               | .*formatIfEmpty.* See paxos.directory, paxos.format, paxos.rejoin
             formt             | true          | paxos.formt: unknown; the properties are .*format.*
             admin.port        | 1             | paxos.admin.port: unknown.*
             auto-start        | flase         | paxos.auto-start: .*flase.*
             format            | perhaps       | paxos.format: .*perhaps.*
             cluster           | my bank       | paxos.cluster: .*my bank.*
             node              | orders-7      | paxos.node: 'orders-7' is no id.*
-            node              | n2            | .*n2.* See paxos.\\w+
+            node              | n2            | .*n2.* See paxos.join, paxos.node
             voters            | n1,x          | paxos.voters: .*'x'.*
             voters            | n1,n1         | .*voters: .* See paxos.voters
             peers             | n1            | paxos.peers: .*n1.*
@@ -402,6 +401,7 @@ class PaxosAutoConfigurationTest {
             on-failed-command | ignore        | paxos.on-failed-command: .*ignore; use .*WAIT.*
             automatic-release-max | -1        | automaticReleaseMax: .*-1.* See paxos.automatic-release-max
             admin-port        | 70000         | paxos.admin-port: .*70000.*
+            format | | .*formatIfEmpty.* See paxos.directory, paxos.format, paxos.join, paxos.rejoin
             """)
     void wrongPropertyStopsTheStartAndIsNamed(String name, String value, String message) {
         properties.compute("paxos." + name, (key, old) -> value);
