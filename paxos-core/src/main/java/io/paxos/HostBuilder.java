@@ -373,10 +373,11 @@ public final class HostBuilder<M extends StateMachine> {
      * first request, the group refuses the commands of later releases. So above release 1, call
      * {@link ReplicatedGroups#awaitRelease} or {@link PaxosHost#confirmRelease} once. Both start all groups.
      *
-     * <p>Set it on all hosts, also on those that join later. One host without it starts its groups on all hosts. Only a
-     * host's first start reads the setting. Release 0.4.0 refuses the directory until {@link PaxosHost#settle} has run.
-     * {@link #start} refuses the setting together with leader tasks, a {@link NodeListener} or a {@code dormantAfter}
-     * of zero.
+     * <p>Set it on all hosts, also on those that join later. Only a host's first start reads the setting. A host
+     * without it starts its replicas, and their peers then start too.
+     *
+     * <p>Version 0.4.0 refuses the directory until {@link PaxosHost#settle} has run. {@link #start} refuses the setting
+     * together with leader tasks, a {@link NodeListener} or a {@code dormantAfter} of zero.
      */
     public HostBuilder<M> dormantAtFounding(boolean isDormant) {
         this.dormantAtFounding = isDormant;

@@ -76,6 +76,13 @@ record BulkFounding(
         replica.staysReserved = true;
     }
 
+    /** If a replica fails before any has started, the build may fail in all groups. The readiness must show that. */
+    void onFailedReplica() {
+        if (dormant.settings.includesNewGroups() && !dormant.hasStartedReplica()) {
+            dormant.groups().forEach(group -> dormant.advance(group, DormantReplicas.State.AWAITED));
+        }
+    }
+
     private static GroupRecord groupOf(LocalReplica replica, Placement placement) {
         return Objects.requireNonNull(placement.groups().get(replica.group));
     }

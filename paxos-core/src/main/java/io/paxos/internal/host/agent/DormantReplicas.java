@@ -7,6 +7,7 @@ import io.paxos.internal.host.link.HostBeats;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.message.Claim;
 import io.paxos.model.Ballot;
+import io.paxos.model.NodeId;
 import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
 import java.io.IOException;
@@ -114,12 +115,11 @@ public final class DormantReplicas {
     /** Returns whether the replica is dormant, and all other voters claim the same. */
     public boolean isUnusedEverywhere(int group) {
         Entry entry = entries.get(group);
-        return entry != null
-                && entry.state == State.DORMANT
-                && beats.view(group, entry.row.peers(), List.of()).claims().values().stream()
-                                .filter(Claim::isDormant)
-                                .count()
-                        == entry.row.peers().size();
+        if (entry == null || entry.state != State.DORMANT) {
+            return false;
+        }
+        List<NodeId> peers = entry.row.peers();
+        return beats.view(group, peers, List.of()).claims().size() == peers.size() && !hasRunningPeer(entry.row);
     }
 
     public boolean isEmpty() {
@@ -181,11 +181,8 @@ public final class DormantReplicas {
         }
     }
 
-    /** If a replica fails before any has started, the build may fail in all groups. The readiness must show that. */
-    void awaitAllIfNoneStarts(boolean hasFailedReplica) {
-        if (hasFailedReplica && !hasStartedReplica && settings.includesNewGroups()) {
-            groups().forEach(group -> advance(group, State.AWAITED));
-        }
+    boolean hasStartedReplica() {
+        return hasStartedReplica;
     }
 
     /** A reserved replica has no state that another build could fail to read. */

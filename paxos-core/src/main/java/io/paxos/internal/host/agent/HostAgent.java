@@ -263,7 +263,9 @@ public final class HostAgent {
             incoming += replica.isIncoming() ? 1 : 0;
             starting += replica.isStarting(nowMillis) ? 1 : 0;
         }
-        founding.dormant().awaitAllIfNoneStarts(!failed.isEmpty());
+        if (!failed.isEmpty()) {
+            founding.onFailedReplica();
+        }
         starts.takeDue(starting).forEach(this::activate);
         for (LocalReplica replica : active.values()) {
             if (!splits.advanceChild(replica, placement, nowMillis)) {

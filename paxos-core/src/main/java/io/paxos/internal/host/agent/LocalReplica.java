@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A failed step or node is tried again after a growing pause, unless the node needs an operator. An order to
  * replace the host ends a replica that cannot run on its files; see {@link ReplicaCondition}. {@link DormancySteps}
- * decides when an unused replica stops, and when it starts again.
+ * decides when an unused replica stops, and when it starts again. {@link BulkFounding} may replace the formatting.
  */
 final class LocalReplica {
     private static final long RETRY_MILLIS_MAX = 30_000;

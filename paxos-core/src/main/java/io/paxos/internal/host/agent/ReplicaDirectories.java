@@ -70,6 +70,14 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
                         + " are replicas of the same group; move away the one that was copied here");
             }
         }
+        addReservations(names, found);
+        if (!found.isEmpty()) {
+            markIfPossible();
+        }
+        return found;
+    }
+
+    private void addReservations(List<String> names, SortedMap<Integer, ReplicaDirectory> found) throws IOException {
         for (String name : names) {
             Reservation reservation = Reservation.named(name).orElse(null);
             if (reservation != null && found.containsKey(reservation.group())) {
@@ -80,10 +88,6 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
                 found.put(reservation.group(), reservation.toDirectory(cluster, self));
             }
         }
-        if (!found.isEmpty()) {
-            markIfPossible();
-        }
-        return found;
     }
 
     /** Earlier releases wrote no mark. A full disk must not prevent a start for the lack of one. */
