@@ -42,4 +42,10 @@ class DormancySimulationTest {
     void groupsBecomeDormantAfterTransactionsAndSplits() {
         assertKeepsAllProperties("transactions", TestRuns.TRANSACTIONS, 1);
     }
+
+    /** In this seed, the first replica of a host has coordinated transactions with dormant groups. */
+    @Test
+    void aReplayOfFinishedTransactionsStartsNoDormantGroup() {
+        assertKeepsAllProperties("transactions", TestRuns.TRANSACTIONS, 23);
+    }
 }

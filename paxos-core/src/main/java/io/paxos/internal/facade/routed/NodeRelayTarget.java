@@ -8,6 +8,7 @@ import io.paxos.internal.host.relay.CallServer;
 import io.paxos.internal.host.relay.CheckExecutor;
 import io.paxos.internal.host.relay.RelayTarget;
 import io.paxos.internal.node.client.ClientSession;
+import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.runtime.request.ClientSessions;
 import io.paxos.model.Ballot;
 import io.paxos.model.Command;
@@ -40,10 +41,12 @@ public record NodeRelayTarget(LocalNode node, CheckExecutor checks) implements R
     }
 
     @Override
-    public boolean followsOther() {
-        Ballot leader = node.runtime().status().replica().leader();
-        return !leader.isNone()
-                && !leader.owner().node().equals(node.configuration().node());
+    public boolean isStandby() {
+        DriverStatus status = node.runtime().status();
+        Ballot leader = status.replica().leader();
+        return status.loading()
+                || (!leader.isNone()
+                        && !leader.owner().node().equals(node.configuration().node()));
     }
 
     @Override

@@ -76,7 +76,7 @@ final class Courier {
     void run(long atMillis) {
         nowMillis = atMillis;
         dueMillis = Long.MAX_VALUE;
-        boolean isWorking = !source.followsOther();
+        boolean isWorking = !source.isStandby();
         if (isWorking || !exchange.hasWork()) {
             exchange.requestWake();
         } else {

@@ -272,7 +272,7 @@ final class RestoredBank implements CourierPorts {
         }
 
         @Override
-        public boolean followsOther() {
+        public boolean isStandby() {
             return false;
         }
 

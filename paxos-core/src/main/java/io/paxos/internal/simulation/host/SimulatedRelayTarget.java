@@ -69,9 +69,13 @@ final class SimulatedRelayTarget implements RelayTarget {
     }
 
     @Override
-    public boolean followsOther() {
-        return !process.leader().isNone()
-                && !process.leader().owner().node().equals(replica.node().id());
+    public boolean isStandby() {
+        return process.status().loading()
+                || (!process.leader().isNone()
+                        && !process.leader()
+                                .owner()
+                                .node()
+                                .equals(replica.node().id()));
     }
 
     @Override

@@ -166,7 +166,7 @@ class CouriersTest {
         }
 
         @Override
-        public boolean followsOther() {
+        public boolean isStandby() {
             return isFollower;
         }
 

@@ -263,6 +263,6 @@ final class ScriptedCluster {
         }
     }
 
-    private record Replica(Exchange exchange, boolean followsOther, boolean isOutdated, int commandBytesMax)
+    private record Replica(Exchange exchange, boolean isStandby, boolean isOutdated, int commandBytesMax)
             implements CourierSource {}
 }

@@ -136,7 +136,7 @@ class ServedLinkTest {
         }
 
         @Override
-        public boolean followsOther() {
+        public boolean isStandby() {
             return false;
         }
 
