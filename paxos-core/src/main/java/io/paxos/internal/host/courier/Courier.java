@@ -23,9 +23,9 @@ import java.util.function.IntPredicate;
 /**
  * Works through the outbox and the open transactions of one replica.
  *
- * <p>The leader's courier does the work. Without a known leader, every replica's does, and its commands cause an
- * election. A follower's courier also serves a target whose work is overdue, because the leader may lack the links to
- * it. The logs skip what arrives twice.
+ * <p>The leader's courier does the work. Without a known leader, every loaded replica's does, and its commands
+ * cause an election. Any other courier also serves a target whose work is overdue, because the leader may lack the
+ * links to it. The logs skip what arrives twice.
  */
 final class Courier {
     /** A scan of the outbox takes about a millisecond for this many messages. Scans keep that distance. */
