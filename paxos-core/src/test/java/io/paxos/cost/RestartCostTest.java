@@ -70,7 +70,7 @@ class RestartCostTest {
     }
 
     @Test
-    void foundingInBulkCreatesOnlyAnEmptyDirectoryPerReplica() {
+    void foundingInBulkCreatesOnlyAReservationPerReplica() {
         Costs.of(2, costs -> costs.saw(BULK_CALLS, callsPerFoundedReplica(true)));
     }
 

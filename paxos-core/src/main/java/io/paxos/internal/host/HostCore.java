@@ -170,7 +170,7 @@ public final class HostCore<N extends HostedNode> {
         return dormant;
     }
 
-    /** Returns the groups that are dormant here, and those on other hosts that have been since their founding. */
+    /** Returns this host's dormant groups, and the groups on other hosts that have never started. */
     public Set<Integer> dormantGroups() {
         Set<Integer> groups = new TreeSet<>(dormant.groups());
         if (dormant.settings.includesNewGroups()) {

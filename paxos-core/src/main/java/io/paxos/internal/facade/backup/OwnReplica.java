@@ -90,9 +90,10 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
     void requireComplete(GroupRecord.Log log, Duration timeout) throws IOException, InterruptedException {
         host.wakeAndAwait(List.of(group));
         LocalNode node = host.group(group).map(NodeHandle::node).orElse(null);
-        // A group that has never had a leader offers nothing to catch up with.
+        // A group that has never had a leader has no slots that this replica could lack.
         boolean isNew = node != null && log.leader().isNone() && node.status().knownChosen() == 0;
-        if ((node == null || isNew) ? !log.settled().isVoter(member()) : !catchesUp(node, timeout)) {
+        boolean isComplete = (node == null || isNew) ? log.settled().isVoter(member()) : catchesUp(node, timeout);
+        if (!isComplete) {
             throw new IOException(path + " has not caught up with group " + group + "; use a voter or a backup");
         }
         boolean hasOtherVoter = log.settled().fullVoters().stream()

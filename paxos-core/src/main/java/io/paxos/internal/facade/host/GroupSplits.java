@@ -111,8 +111,7 @@ public record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
 
     /** Returns whether the group is the child of a split, and has never had a leader. */
     public static boolean isInProgress(GroupRecord group) {
-        GroupRecord.Log log = group.originOfLog() == null ? null : group.log();
-        return group.isUnborn() || (log != null && log.leader().isNone());
+        return group.isUnborn() || (group.originOfLog() != null && !group.hasHadLeader());
     }
 
     /** See {@link ClusterLayout#rootOf}. */

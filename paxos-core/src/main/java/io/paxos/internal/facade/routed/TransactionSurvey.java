@@ -51,7 +51,7 @@ public final class TransactionSurvey {
         return groups.stream().filter(group -> !unasked.contains(group)).toList();
     }
 
-    /** Only its coordinator can explain a lock. Any other group that stays unasked has begun its transactions later. */
+    /** Returns the skipped groups that coordinate a listed lock. Only the coordinator knows the state of a lock. */
     private List<Integer> unaskedCoordinators() {
         return reports.values().stream()
                 .flatMap(report -> report.locks().stream())

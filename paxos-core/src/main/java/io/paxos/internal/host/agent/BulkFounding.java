@@ -19,7 +19,8 @@ import java.util.random.RandomGenerator;
  * Founds the groups of a new cluster without starting their replicas. Used only by the agent's thread.
  *
  * <pre>
- *   no directory ── one force for all ──▶ reserved ── the founding names it ──▶ dormant ── demand ──▶ empty directory
+ *   no directory ── one force for all ──▶ reserved ── the founding names it ──▶ dormant
+ *   dormant ── demand ──▶ formatted directory
  * </pre>
  *
  * <p>{@link DormancySteps} wakes a reserved replica like any other. {@link LocalReplica} then redeems its

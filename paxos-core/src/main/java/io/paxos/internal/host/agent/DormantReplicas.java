@@ -42,7 +42,7 @@ public final class DormantReplicas {
     public record DormancySettings(long unusedMillis, int replicasMin, boolean includesNewGroups) {
         public static final DormancySettings OFF = new DormancySettings(0, Integer.MAX_VALUE, false);
 
-        /** The directory's first start has decided about new groups. So a later start may omit that setting. */
+        /** Takes {@link #includesNewGroups} from the identity, which has stored it at the host's first start. */
         public DormancySettings forHost(HostIdentity identity) {
             return equals(OFF) ? OFF : new DormancySettings(unusedMillis, replicasMin, identity.usesReservations());
         }

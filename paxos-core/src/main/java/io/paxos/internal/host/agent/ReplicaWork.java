@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.agent;
 
+import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.host.placement.Placement;
@@ -42,10 +43,6 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
         Result(@Nullable ReplicaDirectory directory, @Nullable HostedNode node, String problem) {
             this(directory, node, problem, false, false);
         }
-    }
-
-    private interface DiskOperation {
-        void run() throws IOException;
     }
 
     Result format(ReplicaDirectory wanted, int hashSlotGroups, Incarnation incarnation) {
@@ -191,7 +188,7 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
     }
 
     /** Reads the directory also after a failure. A host that overlooks it would later create a second one. */
-    private Result attempt(ReplicaDirectory directory, DiskOperation operation) {
+    private Result attempt(ReplicaDirectory directory, ThrowingRunnable<IOException> operation) {
         try {
             operation.run();
             return new Result(directories.read(directory), null, "");

@@ -8,8 +8,8 @@ public interface CourierSource {
     Exchange exchange();
 
     /**
-     * Returns whether another replica leads, whose courier does the work, or this one still replays its log. A replay
-     * shows finished work again, and repeating that would start the dormant groups that it has involved.
+     * Returns whether this replica follows another leader, or still replays its log. During a replay, finished work
+     * looks open. Repeating that work would start its dormant targets.
      */
     boolean isStandby();
 
