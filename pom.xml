@@ -5,7 +5,7 @@
 
   <groupId>io.paxos</groupId>
   <artifactId>paxos-parent</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
 
   <name>Paxos</name>
@@ -46,7 +46,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- A fixed time makes the jars reproducible. Update it with each release. -->
-    <project.build.outputTimestamp>2026-12-30T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-02T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Runtime dependencies of the library. -->
     <slf4j.version>2.0.20</slf4j.version>
