@@ -154,6 +154,8 @@ class AcrossGroupsOperationsTest {
             try {
                 CompletableFuture<TransactionOutcome> payment = beginPayment(hosts);
                 hosts.await("the idle group's lock ages", () -> metric(host, "group.lock.age.2") >= 2);
+                hosts.await("the coordinator's lock ages", () -> metric(host, "group.lock.age.1") >= 2);
+                hosts.await("the message ages", () -> metric(host, "group.outbox.age.1") >= 1);
 
                 TransactionListing listing =
                         host.listTransactions(Duration.ofMillis(500)).join();
@@ -168,7 +170,6 @@ class AcrossGroupsOperationsTest {
                                 .collect(Collectors.toSet()));
                 assertEquals(List.of(3), listing.transactions().get(0).awaitedGroups());
                 assertEquals(1, listing.outboxes().get(0).messages());
-                assertTrue(metric(host, "group.outbox.age.1") >= 1);
                 assertEquals(1, metric(host, "group.transactions.open.1"));
                 assertTrue(host.health().isReady());
                 assertTrue(host.health().toString().contains("groups 1, 2: an old lock"), host.health()::toString);
