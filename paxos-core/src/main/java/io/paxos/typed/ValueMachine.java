@@ -164,6 +164,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
      *     stays available
      */
     @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // the annotation is not on the class path
     public ValueMachine<S, C, R, Q, A> withCheck(Consumer<? super C> check) {
         return withValidation(check);
     }
