@@ -167,6 +167,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * @deprecated use {@link #log}, which a host has too. This method stays available
      */
     @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // the annotation is not on the class path
     public PaxosClient group(int number) {
         return log(number);
     }
