@@ -134,7 +134,7 @@ public final class HostBuilder<M extends StateMachine> {
 
     /**
      * Sets how many groups share the keys, 0 to 16,384. Required; founding. Choose twice the number of hosts that you
-     * expect to reach, unless the groups can be split. Later starts need the same number, also after a split.
+     * expect to reach, unless the groups can be split. Later starts ignore another number, with a warning.
      */
     public HostBuilder<M> groups(int groups) {
         this.groups = groups;

@@ -7,6 +7,7 @@ import static io.paxos.RecordingMachine.bytes;
 import static io.paxos.RecordingMachine.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -165,8 +167,54 @@ class RejoinTest {
                 .stateMachine(new RecordingMachine())
                 .rejoin(true);
         assertEquals(
-                "rejoin: true, but n1 is the only voter, so no other member can provide the log",
+                "rejoin: true, but n1 is the only voter, so no other member can provide the log. If the cluster has"
+                        + " more members by now, list those as the voters instead",
                 assertThrows(IllegalArgumentException.class, builder::build).getMessage());
+    }
+
+    /** Returns a cluster that began with n1 alone, as a restored one does. Then n1 has lost its directory. */
+    private static TestCluster<RecordingMachine> grownClusterWithoutItsFounder() throws Exception {
+        var cluster = TestCluster.of(1, RecordingMachine::new);
+        cluster.node(1).submitAndWait(bytes("a"), TIMEOUT);
+        cluster.add();
+        cluster.add();
+        cluster.stop(cluster.node(1));
+        loseDirectory(cluster.directory(1));
+        return cluster;
+    }
+
+    private static void assertRegainsItsVote(TestCluster<RecordingMachine> cluster, PaxosNode founder) {
+        PaxosNode leader = cluster.leader();
+        var replacement = MembershipChange.from(leader.status().membership()).replace(new NodeId(1));
+        assertInstanceOf(
+                MembershipOutcome.Done.class,
+                leader.changeMembership(replacement, TIMEOUT).join());
+        eventually("it votes", () -> founder.status().role() == NodeStatus.Role.FOLLOWER);
+        assertEquals(List.of("a"), cluster.machine(founder).applied());
+    }
+
+    @Test
+    void theOnlyFounderReturnsIfItListsTheOtherMembers() throws Exception {
+        try (var cluster = grownClusterWithoutItsFounder()) {
+            PaxosNode founder =
+                    cluster.start(1, builder -> builder.voters("n2", "n3").rejoin(true));
+
+            assertRegainsItsVote(cluster, founder);
+        }
+    }
+
+    @Test
+    void theOnlyFounderReturnsAfterItWasFormattedByMistake() throws Exception {
+        try (var cluster = grownClusterWithoutItsFounder()) {
+            Consumer<NodeBuilder> allMembers = builder -> builder.voters("n1", "n2", "n3");
+            PaxosNode refused = cluster.start(1, allMembers);
+            eventually("it is refused", () -> refused.status().refusedBy().isPresent());
+            String reason = refused.health().reasons().get(0);
+            assertTrue(reason.contains("Keep the other members among the voters, start with rejoin"), reason);
+            cluster.stop(refused);
+
+            assertRegainsItsVote(cluster, cluster.start(1, allMembers.andThen(builder -> builder.rejoin(true))));
+        }
     }
 
     @Test

@@ -29,8 +29,12 @@ public final class PlanMismatch {
         FoundingPlan actualPlan = FoundingPlan.of(actual);
         String report = reporter + " reports that the cluster was founded with another plan: " + actualPlan.describe();
         if (actualPlan.voters().contains(self)) {
-            return "this directory is not the one that " + self + " founded the cluster with, and " + report
-                    + ". Configure these values, start with rejoin, and run `" + command + " replace`";
+            // With the plan of a cluster that it founded alone, the node would have no member to ask.
+            String remedy = actualPlan.voters().size() == 1
+                    ? "Keep the other members among the voters"
+                    : "Configure these values";
+            return "this directory is not the one that " + self + " founded the cluster with, and " + report + ". "
+                    + remedy + ", start with rejoin, and run `" + command + " replace`";
         }
         if (actualPlan.isLearner(self)) {
             return report + ". Configure these values";

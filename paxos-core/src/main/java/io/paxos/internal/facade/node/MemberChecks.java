@@ -93,7 +93,8 @@ public record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) 
         }
         if ((join || rejoin) && plan.voters().equals(List.of(self))) {
             return (join ? "join" : "rejoin") + ": true, but " + self
-                    + " is the only voter, so no other member can provide the log";
+                    + " is the only voter, so no other member can provide the log. If the cluster has more members by"
+                    + " now, list those as the voters instead";
         }
         return null;
     }
