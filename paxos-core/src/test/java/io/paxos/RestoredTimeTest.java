@@ -253,4 +253,14 @@ class RestoredTimeTest {
         assertEquals(stored, new RestoreMark(RestoreMark.Kind.RESET_COMMIT_TIME, 1_900_000_000_000_000L).encode());
         assertThrows(CorruptValueException.class, () -> Batch.decode(stored));
     }
+
+    @Test
+    void anExtensionOfTheSessionsKeepsItsFormatAndIsNoBatch() {
+        Value stored = Value.of(HexFormat.of().parseHex("fffe" + "00".repeat(18) + "0000000005265c00"));
+        var oneDay = new RestoreMark(RestoreMark.Kind.EXTEND_SESSIONS, 86_400_000);
+
+        assertEquals(oneDay, RestoreMark.decode(stored));
+        assertEquals(stored, oneDay.encode());
+        assertThrows(CorruptValueException.class, () -> Batch.decode(stored));
+    }
 }

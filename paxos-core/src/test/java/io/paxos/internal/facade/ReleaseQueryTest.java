@@ -7,11 +7,13 @@ import io.paxos.ReadResult;
 import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
 import java.lang.reflect.Proxy;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,6 +26,16 @@ class ReleaseQueryTest {
         List<Integer> numbers = IntStream.rangeClosed(1, 100).boxed().toList();
 
         assertEquals(2, ReleaseQuery.lowestOf(groups, numbers).join());
+    }
+
+    @Test
+    void theQueryAndItsAnswerKeepTheirFormat() {
+        String query = "f1505852c47e19a3b05d6e82d9f4371c";
+        HexFormat hex = HexFormat.of();
+
+        assertEquals(query, hex.formatHex(ReleaseQuery.query()));
+        assertEquals(query + "00000007", hex.formatHex(ReleaseQuery.answerOf(7)));
+        assertEquals(7, ReleaseQuery.releaseIn(hex.parseHex(query + "00000007")));
     }
 
     private static ReplicatedLog logAt(int release) {

@@ -38,6 +38,13 @@ class FailedReplicasTest {
     }
 
     @Test
+    void theReservedServicesKeepTheirFormat() {
+        assertEquals(
+                Map.of("paxos.failed", "2,3,7", "paxos.usage", "+100000000000000,100000000000000,0"),
+                servicesWith(List.of(3, 7)));
+    }
+
+    @Test
     void malformedReportAndOneThatARollbackHasLeftCountAsNone() {
         SortedMap<String, String> services = servicesWith(List.of(3, 7));
         assertEquals("2,3,7", services.get(FailedReplicas.SERVICE));
