@@ -92,6 +92,15 @@ class SimulationTest {
                 .assertGood();
     }
 
+    /** The leader fills 2,048 slots one by one. They must not keep the witness full while clients wait. */
+    @Test
+    void aSlowMembershipChangeDoesNotFillATinyWitness() {
+        SimulationResult result = Simulation.of(new CounterWorkload()).run(992);
+
+        assertTrue(result.cluster().matches(".*alpha 1024.*a tiny witness.*inFlightSlotsMax=1,.*"), result.cluster());
+        result.assertGood();
+    }
+
     private static Workload<?, ?, ?> workload(long seed) {
         return switch ((int) (seed % 4)) {
             case 0 -> new CounterWorkload();

@@ -42,8 +42,11 @@ public final class RunConfig {
     private static final long STALL_MILLIS = 5_000;
     private static final long TINY_WITNESS_BYTES = 1_000;
 
-    /** Exceeds what transactions write between two polls of a witness. Otherwise their retries would keep it full. */
-    private static final long TINY_WITNESS_HOST_BYTES = 48_000;
+    /**
+     * Exceeds what the cluster itself writes between two polls of a witness. Otherwise the retries of transactions, or
+     * the slots that a slow leader fills for a membership change, would keep the witness full.
+     */
+    private static final long TINY_WITNESS_BUSY_BYTES = 48_000;
 
     private static final int LEARNERS_MAX = 2;
     private static final int SPARE_NODES_MAX = 3;
@@ -186,7 +189,7 @@ public final class RunConfig {
             faults.add(FaultClass.WITNESS);
         }
         this.witness = has(FaultClass.WITNESS) && !overrides.hosts() ? new NodeId(voterCount) : NodeId.NONE;
-        long tinyBytes = overrides.hosts() ? TINY_WITNESS_HOST_BYTES : TINY_WITNESS_BYTES;
+        long tinyBytes = overrides.hosts() || hasLongLog ? TINY_WITNESS_BUSY_BYTES : TINY_WITNESS_BYTES;
         this.tinyWitnessBytes = has(FaultClass.WITNESS) && separateRandom.nextBoolean() ? tinyBytes : 0;
         this.exchangeLimits = overrides.exchange() ? DrawnLimits.draw(separateRandom) : ExchangeLimits.STANDARD;
         if (!overrides.hosts() && draws.isOn(FaultClass.LATE_TIMERS, separateRandom.nextBoolean())) {
