@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.PaxosHost;
 import io.paxos.build.PlantedBug;
+import io.paxos.examples.kv.cluster.HostBackend;
 import io.paxos.storage.DirectFile;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,10 +93,9 @@ class PowerLossIT {
             }
         });
         System.out.println(bug + ": " + failure);
-        // A timeout or a failed start does not count.
-        assertTrue(
-                failure.getMessage().matches("(?s).*(but the total is|total went from|\\d is \\$-1).*"),
-                failure::toString);
+        // A timeout or any other failed start does not count.
+        String losses = "but the total is|total went from|\\d is \\$-1|needs its host log";
+        assertTrue(failure.getMessage().matches("(?s).*(" + losses + ").*"), failure::toString);
     }
 
     private void losePower(List<String> program, List<String> options) throws IOException {
@@ -112,9 +114,21 @@ class PowerLossIT {
                 }
                 disk.losePower();
                 IntStream.range(0, KvCluster.NODES).forEach(node -> cluster.embed(node, options));
+                if (options.contains(GROUPS)) {
+                    IntStream.range(0, KvCluster.NODES).forEach(node -> assertReplicasOpen(cluster.server(node)));
+                }
                 clients.forEach(CountingClients::awaitProgress);
                 clients.forEach(CountingClients::stopAndCheck);
             }
         }
+    }
+
+    /** A replica can notice that its host log has lost records. It then refuses to start, so no client sees a loss. */
+    private static void assertReplicasOpen(KvServer server) {
+        PaxosHost<?> host = ((HostBackend) server.backend()).host();
+        KvCluster.await(
+                "start of the replicas",
+                () -> host.groups().size() == 2 || !host.failedGroups().isEmpty());
+        assertEquals(Map.of(), host.failedGroups());
     }
 }
