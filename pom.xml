@@ -987,7 +987,8 @@
       1. In this file, set the version, project.build.outputTimestamp and repository.url, and name the maintainers under
          "developers". Without the URL, this profile refuses to deploy. Set the same version in LibraryVersion.TEXT.
       2. Compare the notices in paxos-examples/src/main/resources/META-INF with those of the bundled library versions.
-      3. Run "mvn clean verify -Pthorough,release". The build is reproducible with the same JDK, and umask 022 or 002.
+      3. In a fresh clone, run the three scripts .ci/install-*, because some tests are skipped without them. Then run
+         "mvn verify -Pthorough,release". The build is reproducible with the same JDK, and umask 022 or 002.
       4. Sign and upload the parent POM and the two library modules. Publish paxos-kv.jar too.
       5. Update the baselines: run both ExportedApiTests with -Dapi.record=COMMIT, and add the commit to the class
          Release and to docs/reference/upgrading.md. Each version and each new format needs sample data; see
