@@ -44,6 +44,22 @@ class SpringBootPageIT {
                             + "jspecify|commons-logging|micrometer-(observation|commons|core|jakarta)|"
                             + "HdrHistogram|logback|junit-jupiter-api|apiguardian|opentest4j)[^/]*\\.jar"));
 
+    /** With the profile {@code early-failure}, a bean submits a command that throws, while Spring is still starting. */
+    private static final String EARLY_FAILURE = """
+            package shop;
+
+            import io.paxos.*;
+            import org.springframework.context.annotation.*;
+
+            @Configuration
+            @Profile("early-failure")
+            public class EarlyFailure {
+                @Bean @Primary StateMachine failing() { return entry -> { throw new IllegalStateException("a bug"); }; }
+
+                @Bean Object firstResult(ReplicatedLog log) { return log.submit(new byte[1]).join(); }
+            }
+            """;
+
     @TempDir
     static Path project;
 
@@ -56,7 +72,9 @@ class SpringBootPageIT {
 
     @BeforeAll
     static void compile() throws IOException {
-        SnippetCompiler.compile(PAGE.codeBlocks("java"), CLASS_PATH, project);
+        List<String> sources = new ArrayList<>(PAGE.codeBlocks("java"));
+        sources.add(EARLY_FAILURE);
+        SnippetCompiler.compile(sources, CLASS_PATH, project);
         Files.writeString(
                 project.resolve("application.properties"),
                 PAGE.codeBlocks("properties").get(0));
@@ -175,6 +193,21 @@ class SpringBootPageIT {
 
         assertTrue(shop.waitFor(1, TimeUnit.MINUTES), () -> logOf(1));
         assertEquals(1, shop.exitValue(), () -> logOf(1));
+    }
+
+    @Test
+    @Tag("thorough")
+    void nodeThatFailsWhileSpringStartsSetsTheExitCode() throws Exception {
+        Process shop = start(
+                1,
+                Ports.free(),
+                "--spring.profiles.active=early-failure",
+                "--paxos.voters=n1",
+                "--paxos.peers=n1=127.0.0.1:" + Ports.free(),
+                "--paxos.format=true");
+
+        assertTrue(shop.waitFor(1, TimeUnit.MINUTES), () -> logOf(1));
+        assertEquals(4, shop.exitValue(), () -> logOf(1));
     }
 
     @Test

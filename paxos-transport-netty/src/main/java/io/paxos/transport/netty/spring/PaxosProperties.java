@@ -99,6 +99,9 @@ record PaxosProperties(Environment environment) {
             return step.get();
         } catch (IllegalArgumentException | NodeStartException failed) {
             String message = String.valueOf(failed.getMessage());
+            if (message.startsWith("the state cannot be restored")) {
+                throw failed; // The message names the directory, but the user needs the stack trace of restore().
+            }
             String names = NAME_BY_WORDS.entrySet().stream()
                     .filter(words -> (" " + message).contains(" " + words.getKey()))
                     .map(words -> "paxos." + words.getValue())

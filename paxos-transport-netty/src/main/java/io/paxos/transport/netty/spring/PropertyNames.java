@@ -43,10 +43,13 @@ record PropertyNames(Environment environment) {
         if (!variable.startsWith("PAXOS_") || variable.matches(".*_(SERVICE_(HOST|PORT.*)|PORT(_\\d.*)?)")) {
             return false;
         }
-        String letters =
-                variable.substring("PAXOS_".length()).replaceAll("[^A-Z]", "").toLowerCase(Locale.ROOT);
-        List<String> known = List.of(ALL.replace("-", "").split(", "));
-        return !known.contains(letters) && known.stream().anyMatch(name -> letters.startsWith(name.substring(0, 3)));
+        String written = variable.substring("PAXOS_".length())
+                .toLowerCase(Locale.ROOT)
+                .replaceFirst("^(voters|peers)_\\d+_?$", "$1")
+                .replace('_', '-');
+        List<String> known = List.of(ALL.split(", "));
+        return known.stream().noneMatch(name -> written.equals(name) || written.equals(name.replace("-", "")))
+                && known.stream().anyMatch(name -> written.replace("-", "").startsWith(name.substring(0, 3)));
     }
 
     /** Returns whether a property uses the variable, as in {@code paxos.node=${PAXOS_NODE_ID}}. */

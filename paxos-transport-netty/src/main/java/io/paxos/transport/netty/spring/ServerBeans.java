@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.spring;
 
+import static io.paxos.internal.base.Checks.checkArgument;
 import static java.util.function.Function.identity;
 
 import io.paxos.FailedCommand;
@@ -23,15 +24,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.Ordered;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
-import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
@@ -60,7 +58,8 @@ final class ServerBeans {
     @ConditionalOnProperty("paxos.admin-port")
     @ConditionalOnMissingBean
     AdminServer paxosAdminServer() {
-        String host = properties.find("admin-host", String.class, String::strip).orElse("127.0.0.1");
+        String host =
+                properties.find("admin-host", String.class, ServerBeans::host).orElse("127.0.0.1");
         AdminServerBuilder admin = properties.require("admin-port", Integer.class, port -> AdminServer.on(host, port));
         properties.find("admin-secret", String.class, admin::secret);
         customizers.forEach(each -> each.admin(admin));
@@ -69,6 +68,11 @@ final class ServerBeans {
         } catch (IOException failed) {
             throw new PropertyException("paxos.admin-host or paxos.admin-port: " + failed.getMessage(), failed);
         }
+    }
+
+    private static String host(String text) {
+        checkArgument(!text.isBlank(), "must not be empty");
+        return text.strip();
     }
 
     /** A member must vote even if the application makes its beans lazy. */
@@ -115,28 +119,6 @@ final class ServerBeans {
         return start(node::start);
     }
 
-    /**
-     * Keeps an application without a web server running, and reports a failure to its service manager. It runs first,
-     * because another runner may never return.
-     */
-    @Bean
-    @Order(Ordered.HIGHEST_PRECEDENCE)
-    ApplicationRunner paxosEndWatcher(PaxosServer server) {
-        boolean exits =
-                properties.find("exit-on-failure", Boolean.class, identity()).orElse(true);
-        return arguments -> new Thread(() -> awaitEnd(server, exits), "paxos-end").start();
-    }
-
-    private static void awaitEnd(PaxosServer server, boolean exits) {
-        try {
-            if (server.awaitEnd().failed() && exits) {
-                System.exit(server.needsOperator() ? 4 : 1); // Spring's shutdown hook closes the beans.
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     private void customize(NodeBuilder node) {
         properties.find("automatic-release-max", Integer.class, node::automaticReleaseMax);
         properties.find("on-failed-command", FailedCommand.Policy.class, node::onFailedCommand);
@@ -146,7 +128,11 @@ final class ServerBeans {
     /** Opens the admin port first, so that it answers probes while a large state is restored. */
     private <S extends PaxosServer> S start(Supplier<S> starter) {
         AdminServer admin = beans.containsBean(ADMIN_BEAN) ? beans.getBean(ADMIN_BEAN, AdminServer.class) : null;
+        boolean exits =
+                properties.find("exit-on-failure", Boolean.class, identity()).orElse(true);
         S server = PaxosProperties.explaining(starter);
+        // Spring's shutdown hook closes the beans.
+        new EndWatcher(server, exits ? System::exit : code -> {}).start();
         if (admin != null) {
             admin.attach(server);
         }

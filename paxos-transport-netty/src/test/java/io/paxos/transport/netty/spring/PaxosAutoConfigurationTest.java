@@ -3,9 +3,11 @@ package io.paxos.transport.netty.spring;
 
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,11 +22,13 @@ import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.paxos.Accounts;
 import io.paxos.HostBuilder;
 import io.paxos.NodeBuilder;
+import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
+import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.model.ClusterId;
@@ -33,6 +37,7 @@ import io.paxos.model.NodeId;
 import io.paxos.opentelemetry.PaxosTracing;
 import io.paxos.testing.TestCluster;
 import io.paxos.transport.netty.DevelopmentCa;
+import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.TlsFiles;
@@ -41,14 +46,18 @@ import io.paxos.transport.netty.admin.AdminServerBuilder;
 import io.paxos.transport.netty.admin.HttpAnswer;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.PaxosClient;
+import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
@@ -64,7 +73,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
-import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -72,10 +80,10 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.annotation.Order;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -193,7 +201,7 @@ class PaxosAutoConfigurationTest {
         assertTrue(Files.exists(home.resolve("data")));
         assertEquals(5, deposit(assertInstanceOf(PaxosNode.class, context.getBean(ReplicatedLog.class))));
         assertEquals(
-                List.of("paxosNode", "paxosEndWatcher"),
+                List.of("paxosNode"),
                 beansOfLibrary().stream()
                         .filter(name -> name.startsWith("paxos"))
                         .toList());
@@ -413,7 +421,7 @@ class PaxosAutoConfigurationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PAXOS_ADMIN_PROT", "PAXOS_TLS_CERT", "PAXOS_REJION"})
+    @CsvSource({"PAXOS_ADMIN_PROT", "PAXOS_TLS_CERT", "PAXOS_REJION", "PAXOS_RE_JOIN"})
     void misspeltEnvironmentVariableStopsTheStartAndIsNamed(String name) {
         setVariables(Map.of(name, "1"));
 
@@ -421,6 +429,16 @@ class PaxosAutoConfigurationTest {
 
         String description = new PropertyException.Analyzer().analyze(failure).getDescription();
         assertTrue(description.startsWith(name + ": unknown; the properties are "), description);
+    }
+
+    @Test
+    void variablesMayListTheVotersAndOmitADash() {
+        properties.remove("paxos.voters");
+        setVariables(Map.of("PAXOS_VOTERS_0", "n1", "PAXOS_ADMINPORT", "0"));
+        ConfigurationPropertySources.attach(context.getEnvironment()); // SpringApplication does this too.
+        start(Accounts.class);
+
+        assertEquals(1, context.getBeansOfType(AdminServer.class).size());
     }
 
     @Test
@@ -444,21 +462,159 @@ class PaxosAutoConfigurationTest {
                 failureOf());
     }
 
-    static final class OwnRunner {
-        @Bean
-        @Order(0)
-        ApplicationRunner work() {
-            return arguments -> {};
+    static final class Failing implements StateMachine {
+        @Override
+        public byte[] apply(Entry entry) {
+            throw new IllegalStateException("a bug");
         }
     }
 
+    private static List<Thread> endWatchers() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("paxos-end"))
+                .toList();
+    }
+
+    /** An exit would end the JVM of this test. */
     @Test
-    void endOfTheNodeIsWatchedBeforeTheApplicationsRunnersBlock() {
-        start(OwnRunner.class, Accounts.class);
+    void endIsWatchedWithoutARunnerAndTheExitCanBeSwitchedOff() throws InterruptedException {
+        properties.put("paxos.exit-on-failure", "false");
+        List<Thread> earlier = endWatchers();
+        start(Failing.class);
+        List<Thread> started = endWatchers().stream()
+                .filter(thread -> !earlier.contains(thread))
+                .toList();
+        assertEquals(List.of(false), started.stream().map(Thread::isDaemon).toList());
+        PaxosNode node = context.getBean(PaxosNode.class);
+
+        assertThrows(PaxosException.class, () -> deposit(node));
+
+        started.get(0).join();
+        assertTrue(node.awaitEnd().failed());
+    }
+
+    @Test
+    void failedCommandGivesTheExitCodeForAnOperator() {
+        properties.put("paxos.exit-on-failure", "false");
+        start(Failing.class);
+        PaxosNode node = context.getBean(PaxosNode.class);
+        assertThrows(PaxosException.class, () -> deposit(node));
+        List<Integer> codes = new ArrayList<>();
+
+        new EndWatcher(node, codes::add).awaitEnd();
+
+        assertEquals(List.of(4), codes);
+    }
+
+    @Test
+    void nodeWaitsAtAFailedCommandIfThePropertySaysSo() {
+        properties.put("paxos.exit-on-failure", "false");
+        properties.put("paxos.on-failed-command", "wait");
+        start(Failing.class);
+        PaxosNode node = context.getBean(PaxosNode.class);
+
+        CompletableFuture<byte[]> result = node.submit(new byte[1], TIMEOUT);
+        eventually("the wait", () -> node.health().reasons().toString().contains("All voters have failed there"));
+
+        assertTrue(node.health().isLive());
+        assertFalse(result.isDone());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rejoin, 'n1,n2,n3', false",
+        "join, 'n2,n3', false",
+        "rejoin, 'n1,n2,n3', true",
+        "join, 'n2,n3,n4', true"
+    })
+    void emptyDirectoryIsAcceptedForARepair(String flag, String voters, boolean isHost) {
+        properties.remove("paxos.format");
+        properties.put("paxos." + flag, "true");
+        properties.put("paxos.voters", voters);
+        properties.put(
+                "paxos.peers",
+                "n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d,n4=127.0.0.1:%d"
+                        .formatted(Ports.free(), Ports.free(), Ports.free(), Ports.free()));
+        if (isHost) {
+            properties.put("paxos.groups", "2");
+        }
+        start(isHost ? Factory.class : Accounts.class);
+
+        assertTrue(context.getBean(PaxosServer.class).health().isLive());
+    }
+
+    @Test
+    void hostRefusesAnEmptyDirectoryWithoutFormat() {
+        properties.remove("paxos.format");
+        properties.put("paxos.groups", "2");
+        context.registerBean(PaxosCustomizer.class, () -> new PaxosCustomizer() {
+            @Override
+            public void host(HostBuilder<?> host) {
+                host.replicas(1);
+            }
+        });
+
+        String description = failureOf(Factory.class);
+
+        assertTrue(description.contains("paxos.format"), description);
+    }
+
+    @Test
+    void failedRestoreKeepsItsStackTraceAndBlamesNoProperty() {
+        class Unreadable extends Echo {
+            @Override
+            public Snapshot snapshot() {
+                return out -> out.writeInt(1);
+            }
+
+            @Override
+            public void restore(DataInput in) throws IOException {
+                throw new IOException("unknown field");
+            }
+        }
+        try (PaxosNode node = PaxosNode.builder()
+                .cluster("bank")
+                .node("n1")
+                .voters("n1")
+                .directory(home.resolve("data"))
+                .formatIfEmpty(true)
+                .transport(NettyTransport.builder()
+                        .peers((String) properties.get("paxos.peers"))
+                        .build())
+                .stateMachine(new Unreadable())
+                .start()) {
+            node.submitAndWait(new byte[1], TIMEOUT);
+            node.snapshot().join();
+        }
+        context.registerBean(StateMachine.class, Unreadable::new);
+
+        BeansException failure = assertThrows(BeansException.class, this::start);
+
+        assertNull(new PropertyException.Analyzer().analyze(failure));
+        assertEquals("unknown field", failure.getMostSpecificCause().getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keyInPlaceOfItsFileIsNotPrinted(boolean isInBase64) throws IOException {
+        TlsFiles files = DevelopmentCa.create().issue(home, new ClusterId("bank"), new NodeId(1));
+        byte[] key = Files.readAllBytes(files.privateKey());
+        properties.put("paxos.tls-certificate", files.certificate().toString());
+        properties.put("paxos.tls-key", isInBase64 ? Base64.getEncoder().encodeToString(key) : new String(key, UTF_8));
+        properties.put("paxos.tls-ca", files.trustedCas().toString());
 
         assertEquals(
-                List.of(context.getBean("paxosEndWatcher"), context.getBean("work")),
-                context.getBeanProvider(ApplicationRunner.class).orderedStream().toList());
+                "tls: expected the name of a file, but got its content. See paxos.tls-certificate, paxos.tls-key,"
+                        + " paxos.tls-ca",
+                failureOf(Accounts.class));
+    }
+
+    @Test
+    void emptyAdminHostIsNamed() {
+        properties.put("paxos.admin-port", "0");
+        properties.put("paxos.admin-host", " ");
+
+        assertEquals("paxos.admin-host: must not be empty", failureOf(Accounts.class));
     }
 
     @Test
