@@ -42,8 +42,8 @@ public interface ReplicatedLog {
     List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout);
 
     /**
-     * Submits a command and waits for its result. An interrupted caller gets an {@link UnknownOutcomeException}, or
-     * a refusal if the command was not admitted.
+     * Submits a command and waits for its result. An interrupted caller gets an {@link UnknownOutcomeException}. A
+     * {@link PaxosNode} throws a refusal instead if it had not admitted the command.
      *
      * @throws PaxosException for every outcome except {@link Outcome.Done}
      */

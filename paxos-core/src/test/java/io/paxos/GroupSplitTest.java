@@ -10,8 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.opentelemetry.api.OpenTelemetry;
 import io.paxos.internal.host.placement.HostRecord;
 import io.paxos.model.Entry;
+import io.paxos.opentelemetry.PaxosTracing;
 import io.paxos.sqlite.KeyedSqliteStateMachine;
 import io.paxos.sqlite.SqliteDataException;
 import io.paxos.testing.TestHostCluster;
@@ -74,6 +76,24 @@ class GroupSplitTest {
             int sessions =
                     host.group(1).orElseThrow().node().clients().sessionCensus().size();
             assertTrue(sessions < 10, sessions + " sessions");
+        }
+    }
+
+    @Test
+    void tracedLogOfTheParentAlsoReportsThatAKeyHasMoved() throws Exception {
+        try (var hosts = TestHostCluster.builder(group -> new KeyedCounters())
+                .hosts(1)
+                .groups(1)
+                .start()) {
+            hosts.host(1).splitGroup(1, TIMEOUT);
+            ReplicatedLog parent = PaxosTracing.traceLog(hosts.host(1).log(1), OpenTelemetry.noop());
+            parent.submitAndWait(bytes(""), TIMEOUT);
+
+            for (var result : List.of(parent.submit(bytes(HIGH)), parent.submit(bytes(HIGH), TIMEOUT))) {
+                assertInstanceOf(
+                        KeyMovedException.class,
+                        assertThrows(CompletionException.class, result::join).getCause());
+            }
         }
     }
 

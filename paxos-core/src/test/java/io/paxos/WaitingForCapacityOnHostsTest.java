@@ -10,6 +10,7 @@ import io.paxos.testing.TestHostCluster;
 import java.io.DataInput;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -24,28 +25,31 @@ class WaitingForCapacityOnHostsTest {
     private static final byte[] COMMAND = {7};
 
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
-    private final TestHostCluster<StateMachine> cluster = TestHostCluster.<StateMachine>builder(
-                    group -> new StateMachine() {
-                        @Override
-                        public byte[] apply(Entry entry) {
-                            released.join();
-                            return entry.command();
-                        }
-
-                        @Override
-                        public Snapshot snapshot() {
-                            return out -> {};
-                        }
-
-                        @Override
-                        public void restore(DataInput in) {}
-                    })
-            .hosts(1)
-            .groups(1)
-            .configure(host -> host.eachReplica(replica -> replica.submittedCommandsMax(1)))
-            .start();
+    private final TestHostCluster<StateMachine> cluster = start(1);
     private final ReplicatedLog log = cluster.host(1).log(1);
     private final CompletableFuture<byte[]> first = log.submit(COMMAND, TIMEOUT);
+
+    private TestHostCluster<StateMachine> start(int commandsMax) {
+        return TestHostCluster.<StateMachine>builder(group -> new StateMachine() {
+                    @Override
+                    public byte[] apply(Entry entry) {
+                        released.join();
+                        return entry.command();
+                    }
+
+                    @Override
+                    public Snapshot snapshot() {
+                        return out -> {};
+                    }
+
+                    @Override
+                    public void restore(DataInput in) {}
+                })
+                .hosts(1)
+                .groups(1)
+                .configure(host -> host.eachReplica(replica -> replica.submittedCommandsMax(commandsMax)))
+                .start();
+    }
 
     @AfterEach
     void stop() {
@@ -80,6 +84,23 @@ class WaitingForCapacityOnHostsTest {
     @Test
     void callerIsRefusedAfterItsTimeout() {
         assertThrows(OverloadedException.class, () -> log.submitAndWait(COMMAND, Duration.ofMillis(20)));
+    }
+
+    /** More callbacks wait than the pool has threads. Without a refusal, none would be left to deliver a result. */
+    @Test
+    void callbacksThatOccupyAllThreadsAreRefused() throws Exception {
+        try (var roomy = start(10_000)) {
+            ReplicatedLog group = roomy.host(1).log(1);
+            List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+            for (var result : group.submitAll(Collections.nCopies(2_500, COMMAND), TIMEOUT)) {
+                outcomes.add(result.thenApply(command -> WaitingForCapacityTest.executeWithinAnHour(group)));
+            }
+            released.complete(true);
+
+            for (CompletableFuture<Outcome> outcome : outcomes) {
+                assertFalse(outcome.get() instanceof Outcome.Unknown);
+            }
+        }
     }
 
     @Test

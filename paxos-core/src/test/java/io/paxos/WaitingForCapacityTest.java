@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.opentelemetry.api.OpenTelemetry;
+import io.paxos.opentelemetry.PaxosTracing;
 import io.paxos.testing.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +72,19 @@ class WaitingForCapacityTest {
     }
 
     @Test
+    void tracedCallerWaitsToo() throws Exception {
+        ReplicatedLog traced = PaxosTracing.traceLog(node, OpenTelemetry.noop());
+        var result = new FutureTask<>(() -> traced.submitAndWait(COMMAND, TIMEOUT));
+        var caller = new Thread(result);
+        caller.start();
+        cluster.await("the call has begun", () -> result.isDone() || caller.getState() == Thread.State.TIMED_WAITING);
+
+        released.complete(true);
+
+        assertArrayEquals(COMMAND, result.get());
+    }
+
+    @Test
     void callerIsRefusedAfterItsTimeout() {
         assertThrows(OverloadedException.class, () -> node.submitAndWait(COMMAND, Duration.ofMillis(20)));
     }
@@ -113,9 +128,9 @@ class WaitingForCapacityTest {
         }
     }
 
-    private static Outcome executeWithinAnHour(PaxosNode leader) {
+    static Outcome executeWithinAnHour(ReplicatedLog log) {
         try {
-            return leader.executeAndWait(COMMAND, Duration.ofHours(1));
+            return log.executeAndWait(COMMAND, Duration.ofHours(1));
         } catch (InterruptedException interrupted) {
             throw new AssertionError(interrupted);
         }
