@@ -16,8 +16,8 @@ public final class ConnectionOptions {
             names = "--server",
             scope = ScopeType.INHERIT,
             paramLabel = "HOST:PORT",
-            description = "The Redis port of any server, or its admin port as http://HOST:PORT. Separate several by"
-                    + " commas (default: " + DEFAULT_SERVER + ").")
+            description = "The admin port of any member, as http://HOST:PORT, or the Redis port of a key-value"
+                    + " server. Separate several by commas (default: " + DEFAULT_SERVER + ").")
     private @Nullable String servers;
 
     @Mixin

@@ -45,9 +45,8 @@ public final class StatusCommand extends Subcommand implements Callable<Integer>
     @Parameters(
             arity = "1..*",
             paramLabel = "HOST:PORT",
-            description =
-                    "The Redis ports (--port) of the nodes, or their admin ports as http://HOST:PORT. Separate them"
-                            + " by commas or spaces.")
+            description = "The admin ports of the nodes, as http://HOST:PORT, or the Redis ports of key-value"
+                    + " servers. Separate them by commas or spaces.")
     private List<String> nodes = new ArrayList<>();
 
     @Option(names = "--timeout-millis", paramLabel = "N", defaultValue = "3000")

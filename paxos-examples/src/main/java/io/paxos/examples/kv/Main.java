@@ -38,7 +38,10 @@ import picocli.CommandLine.ParameterException;
         resourceBundle = "io.paxos.examples.kv.options",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
-        description = "A replicated key-value store that speaks a subset of the Redis protocol. It is not Redis.",
+        description = {
+            "Operates any service that embeds the Paxos library, through its admin port or its directory.",
+            "Also runs an example: a key-value store that speaks a subset of the Redis protocol."
+        },
         footer = {"", "Start with: java -jar paxos-kv.jar demo"})
 public final class Main {
 
