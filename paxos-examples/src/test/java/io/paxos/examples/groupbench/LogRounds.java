@@ -52,10 +52,7 @@ final class LogRounds {
         long steps = options.warmUp().dividedBy(WARM_UP_STEP);
         testbed.client().ask("start-load", WARM_UP_IN_FLIGHT);
         for (long step = 1; step <= steps; step++) {
-            testbed.client().ask("interval");
-            Measures used = testbed.measure(WARM_UP_STEP);
-            Measures row =
-                    Measures.parse(testbed.client().ask("interval")).add("jit_pct", RoundTable.compilerPercent(used));
+            Measures row = warmUpStep(testbed, WARM_UP_STEP);
             System.out.println(testbed.name() + " warm_up_s=" + step * WARM_UP_STEP.toSeconds() + " " + row);
         }
         testbed.client().ask("stop-load", WARM_UP_IN_FLIGHT);
@@ -64,6 +61,13 @@ final class LogRounds {
             Thread.sleep(options.warmUp().toMillis() / 2 / options.inFlight.size());
             testbed.client().ask("stop-load", inFlight);
         }
+    }
+
+    /** Lets the running load continue, and returns its figures and the share of the compilers. */
+    static Measures warmUpStep(Testbed testbed, Duration span) throws IOException, InterruptedException {
+        testbed.client().ask("interval");
+        Measures used = testbed.measure(span);
+        return Measures.parse(testbed.client().ask("interval")).add("jit_pct", RoundTable.compilerPercent(used));
     }
 
     static void measure(Testbed testbed, int inFlight, GroupComparisonOptions options, RoundTable table)

@@ -26,7 +26,10 @@ final class PeerRounds {
     private static final int QUIET_COMPILER_PERCENT = 5;
 
     /** A JVM reports a compilation only at its end, so one quiet step proves little. */
-    private static final int QUIET_STEPS = 2;
+    private static final int QUIET_STEPS = 3;
+
+    /** A JVM compiles a method after many calls. So the compilers of a slow system are quiet long before it is warm. */
+    private static final int WARM_UP_COMMANDS_MIN = 300_000;
 
     private final GroupComparisonOptions options;
     private final RoundTable table = new RoundTable();
@@ -86,12 +89,16 @@ final class PeerRounds {
     private void warmUp(Testbed testbed) throws IOException, InterruptedException {
         found(testbed);
         long stepsLeft = options.warmUp().dividedBy(WARM_UP_STEP);
+        double commands = 0;
         for (int i = options.inFlight.size() - 1; i >= 0; i--) {
             testbed.client().ask("start-load", options.inFlight.get(i));
             int quietSteps = 0;
             do {
-                double percent = RoundTable.compilerPercent(testbed.measure(WARM_UP_STEP));
-                quietSteps = percent < QUIET_COMPILER_PERCENT ? quietSteps + 1 : 0;
+                Measures step = LogRounds.warmUpStep(testbed, WARM_UP_STEP);
+                System.out.println(testbed.name() + loadOf(options.inFlight.get(i)) + " warm_up " + step);
+                commands += step.get("ops_s") * WARM_UP_STEP.toSeconds();
+                boolean isQuiet = commands >= WARM_UP_COMMANDS_MIN && step.get("jit_pct") < QUIET_COMPILER_PERCENT;
+                quietSteps = isQuiet ? quietSteps + 1 : 0;
             } while (--stepsLeft > 2L * QUIET_STEPS * i && quietSteps < QUIET_STEPS);
             testbed.client().ask("stop-load", options.inFlight.get(i));
         }
