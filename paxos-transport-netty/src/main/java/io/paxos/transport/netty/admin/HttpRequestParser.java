@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one HTTP/1.1 request from pieces of any size. It also accepts a request without {@code Host}, because the
- * health checks of some load balancers omit that header. Not thread-safe.
+ * health checks of some load balancers omit that header. Netty's parser would add {@code netty-codec-http} to the
+ * dependencies of every application. Not thread-safe.
  */
 final class HttpRequestParser {
 
