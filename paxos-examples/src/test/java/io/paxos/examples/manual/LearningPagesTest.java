@@ -95,11 +95,17 @@ class LearningPagesTest {
                 .filter(source -> SnippetCompiler.nameOf(source).equals(type))
                 .findFirst()
                 .orElseThrow();
-        for (String line : codeLines(shown)) {
+        for (String line : codeLines(withInterfaceForTransactions(shown))) {
             int index = example.indexOf(line);
             assertNotEquals(-1, index, () -> type + ".java lacks this line, or has it in another order: " + line);
             example = example.subList(index + 1, example.size());
         }
+    }
+
+    /** The example also has the interface that the tutorial on groups adds. */
+    private static String withInterfaceForTransactions(String source) {
+        String header = "extends SqliteStateMachine<Movement, Boolean, String, Long>";
+        return source.replace(header + " {", header + "\nimplements TransactionalTypedStateMachine<Movement> {");
     }
 
     private static List<String> codeLines(String source) {

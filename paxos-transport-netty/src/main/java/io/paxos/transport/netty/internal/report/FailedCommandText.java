@@ -25,7 +25,9 @@ public final class FailedCommandText {
         var text = new StringBuilder(group == 0 ? "" : "group: " + group + "\n");
         text.append("position: " + failed.position() + "\nchecksum: " + failed.checksum());
         text.append("\nexception: " + failed.exception());
-        text.append("\npart of a committed transaction: " + (failed.isPartOfTransaction() ? "yes" : "no"));
+        if (group != 0) {
+            text.append("\npart of a committed transaction: " + (failed.isPartOfTransaction() ? "yes" : "no"));
+        }
         for (byte[] command : failed.commands()) {
             text.append('\n').append(lineOf(command, isWhole ? command.length : LISTED_BYTES_MAX));
         }
