@@ -34,6 +34,9 @@ public final class PathCheck {
     /** A space at either end, or a character such as the carriage return of a script that was saved on Windows. */
     private static final Pattern INVISIBLE_CHARACTER = Pattern.compile("^\\h|\\h$|[\\p{Cc}\\x{feff}]");
 
+    /** The header or a line of a PEM block. No message may repeat such a path, because it can be a private key. */
+    private static final Pattern PEM_TEXT = Pattern.compile("-----BEGIN|[A-Za-z0-9+/]{60}\\R.");
+
     private PathCheck() {}
 
     /**
@@ -57,6 +60,9 @@ public final class PathCheck {
         }
         if (path.equals(path.getRoot()) && !Files.exists(path.resolve(IDENTITY_FILE))) {
             return "the path " + path + " is the root directory; if it comes from a variable, set the variable";
+        }
+        if (PEM_TEXT.matcher(path.toString()).find() && !Files.exists(path)) {
+            return "expected the name of a file, but got its content";
         }
         for (Path part = path;
                 part != null && !Files.exists(part, LinkOption.NOFOLLOW_LINKS);

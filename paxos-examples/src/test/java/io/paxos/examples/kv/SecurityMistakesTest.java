@@ -5,6 +5,7 @@ import static io.paxos.examples.kv.SecuredServer.HOST;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -157,6 +158,19 @@ class SecurityMistakesTest {
                         "--client-tls-certificate=" + home.resolve("a.crt"),
                         "--client-tls-key=" + home.resolve("b.key"))
                 .assertFailed(4, "do not belong together");
+    }
+
+    @Test
+    void keyInPlaceOfItsFileIsNotPrinted() throws IOException {
+        String key = "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----\n";
+
+        for (CommandRun run : List.of(
+                startServer(Map.of("PAXOS_KV_TLS_KEY", key)),
+                startServer(Map.of(), "--client-tls-key=" + key),
+                startServer(Map.of(), ("--tls-key " + key).split("\\s")))) {
+            assertNotEquals(0, run.exitCode());
+            assertFalse(run.toString().contains("c2VjcmV0"), run::toString);
+        }
     }
 
     @Test

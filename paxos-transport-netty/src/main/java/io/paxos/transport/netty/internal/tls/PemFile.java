@@ -34,8 +34,8 @@ public final class PemFile {
     private static final int BYTES_MAX = 4 << 20;
     private static final Pattern BEGIN = Pattern.compile("-BEGIN ([A-Z0-9 ]{1,40})-++");
 
-    /** The start of a PEM block, as text or in Base64. No message may repeat such a name, because it can be a key. */
-    private static final Pattern PEM_TEXT = Pattern.compile("-BEGIN |LS0tLS1CRUdJTi");
+    /** A PEM block, or a long text in Base64. No message may repeat such a name, because it can be a key. */
+    private static final Pattern KEY_TEXT = Pattern.compile("-----BEGIN|^(?!/)[A-Za-z0-9+/=\\s]{64,}$");
 
     private static final String TRUSTED_CERTIFICATE = "TRUSTED CERTIFICATE";
     private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", TRUSTED_CERTIFICATE);
@@ -68,7 +68,8 @@ public final class PemFile {
     }
 
     public static PemFile read(Path path) throws IOException {
-        checkIo(!PEM_TEXT.matcher(path.toString()).find(), "expected the name of a file, but got its content");
+        boolean isKey = KEY_TEXT.matcher(path.toString()).find() && !Files.exists(path);
+        checkIo(!isKey, "expected the name of a file, but got its content");
         boolean isPipeOrDevice = Files.isReadable(path) && !Files.isDirectory(path) && !Files.isRegularFile(path);
         checkIo(!isPipeOrDevice, path + ": is not a regular file");
         return new PemFile(path.toString(), SmallFiles.read(path, BYTES_MAX));
