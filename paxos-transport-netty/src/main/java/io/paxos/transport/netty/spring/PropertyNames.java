@@ -45,11 +45,13 @@ record PropertyNames(Environment environment) {
         }
         String written = variable.substring("PAXOS_".length())
                 .toLowerCase(Locale.ROOT)
-                .replaceFirst("^(voters|peers)_\\d+_?$", "$1")
+                .replaceFirst("^(voters|peers)(_\\d+_?|\\[\\d+])$", "$1")
                 .replace('_', '-');
         List<String> known = List.of(ALL.split(", "));
-        return known.stream().noneMatch(name -> written.equals(name) || written.equals(name.replace("-", "")))
-                && known.stream().anyMatch(name -> written.replace("-", "").startsWith(name.substring(0, 3)));
+        List<String> undashed = List.of(ALL.replace("-", "").split(", "));
+        return !known.contains(written)
+                && !undashed.contains(written)
+                && undashed.stream().anyMatch(name -> written.replace("-", "").startsWith(name.substring(0, 3)));
     }
 
     /** Returns whether a property uses the variable, as in {@code paxos.node=${PAXOS_NODE_ID}}. */

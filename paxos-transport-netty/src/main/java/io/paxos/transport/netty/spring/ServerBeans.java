@@ -19,10 +19,13 @@ import io.paxos.transport.netty.admin.AdminServerBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -37,7 +40,7 @@ import org.springframework.util.ClassUtils;
  * Starts the admin port, and then the node or host. Spring closes them in the opposite order, after the web server has
  * drained and the beans that use them are closed.
  */
-final class ServerBeans {
+final class ServerBeans implements DisposableBean {
     static final ResolvableType FACTORY =
             ResolvableType.forType(new ParameterizedTypeReference<IntFunction<? extends StateMachine>>() {});
 
@@ -46,6 +49,7 @@ final class ServerBeans {
     private final PaxosProperties properties;
     private final List<PaxosCustomizer> customizers;
     private final BeanFactory beans;
+    private volatile @Nullable PaxosServer started;
 
     ServerBeans(Environment environment, ObjectProvider<PaxosCustomizer> customizers, BeanFactory beans) {
         this.properties = new PaxosProperties(environment);
@@ -131,12 +135,19 @@ final class ServerBeans {
         boolean exits =
                 properties.find("exit-on-failure", Boolean.class, identity()).orElse(true);
         S server = PaxosProperties.explaining(starter);
+        started = server;
         // Spring's shutdown hook closes the beans.
         new EndWatcher(server, exits ? System::exit : code -> {}).start();
         if (admin != null) {
             admin.attach(server);
         }
         return server;
+    }
+
+    /** Spring does not close a bean that a post-processor has refused. Its watcher would keep the JVM alive. */
+    @Override
+    public void destroy() {
+        Optional.ofNullable(started).ifPresent(PaxosServer::close);
     }
 
     private NettyTransport transport() {

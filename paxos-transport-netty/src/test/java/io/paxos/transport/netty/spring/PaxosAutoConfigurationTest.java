@@ -73,6 +73,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -421,7 +422,7 @@ class PaxosAutoConfigurationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PAXOS_ADMIN_PROT", "PAXOS_TLS_CERT", "PAXOS_REJION", "PAXOS_RE_JOIN"})
+    @CsvSource({"PAXOS_ADMIN_PROT", "PAXOS_TLS_CERT", "PAXOS_REJION", "PAXOS_RE_JOIN", "PAXOS_ON_FAILED_CMD"})
     void misspeltEnvironmentVariableStopsTheStartAndIsNamed(String name) {
         setVariables(Map.of(name, "1"));
 
@@ -431,10 +432,11 @@ class PaxosAutoConfigurationTest {
         assertTrue(description.startsWith(name + ": unknown; the properties are "), description);
     }
 
-    @Test
-    void variablesMayListTheVotersAndOmitADash() {
+    @ParameterizedTest
+    @ValueSource(strings = {"PAXOS_VOTERS_0", "PAXOS_VOTERS_0_"})
+    void variablesMayListTheVotersAndOmitADash(String firstVoter) {
         properties.remove("paxos.voters");
-        setVariables(Map.of("PAXOS_VOTERS_0", "n1", "PAXOS_ADMINPORT", "0"));
+        setVariables(Map.of(firstVoter, "n1", "PAXOS_ADMINPORT", "0"));
         ConfigurationPropertySources.attach(context.getEnvironment()); // SpringApplication does this too.
         start(Accounts.class);
 
@@ -491,6 +493,25 @@ class PaxosAutoConfigurationTest {
 
         started.get(0).join();
         assertTrue(node.awaitEnd().failed());
+    }
+
+    @Test
+    void nodeIsClosedIfAPostProcessorRefusesIt() {
+        List<PaxosNode> refused = new ArrayList<>();
+        context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                if (bean instanceof PaxosNode node) {
+                    refused.add(node);
+                    throw new IllegalStateException("no proxy for a final class");
+                }
+                return bean;
+            }
+        });
+
+        assertThrows(BeansException.class, () -> start(Accounts.class));
+
+        assertFalse(refused.get(0).health().isLive());
     }
 
     @Test
