@@ -102,6 +102,9 @@ final class PeerRounds {
             } while (--stepsLeft > 2L * QUIET_STEPS * i && quietSteps < QUIET_STEPS);
             testbed.client().ask("stop-load", options.inFlight.get(i));
         }
+        if (commands < WARM_UP_COMMANDS_MIN) {
+            System.out.println(testbed.name() + " is not warm after " + (long) commands + " commands; raise --warmup");
+        }
         if (isBusyWhenIdle(testbed)) {
             testbed.verifyAndRemove();
         }
