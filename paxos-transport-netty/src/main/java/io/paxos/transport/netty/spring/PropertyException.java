@@ -17,8 +17,7 @@ final class PropertyException extends IllegalArgumentException {
     static final class Analyzer extends AbstractFailureAnalyzer<PropertyException> {
         @Override
         protected FailureAnalysis analyze(Throwable failure, PropertyException cause) {
-            String action =
-                    "Correct the configuration. To start the node in your own code, set paxos.auto-start=false.";
+            String action = "Correct the configuration. See docs/one-log/spring-boot.md";
             return new FailureAnalysis(cause.getMessage(), action, cause);
         }
     }
