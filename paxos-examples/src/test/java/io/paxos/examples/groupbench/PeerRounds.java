@@ -29,7 +29,7 @@ final class PeerRounds {
     private static final int QUIET_STEPS = 3;
 
     /** A JVM compiles a method after many calls. So the compilers of a slow system are quiet long before it is warm. */
-    private static final int WARM_UP_COMMANDS_MIN = 300_000;
+    private static final int WARM_UP_COMMANDS_MIN = 200_000;
 
     private final GroupComparisonOptions options;
     private final RoundTable table = new RoundTable();
