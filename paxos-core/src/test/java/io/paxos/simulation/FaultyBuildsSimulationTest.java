@@ -37,6 +37,14 @@ class FaultyBuildsSimulationTest {
                 .assertGood();
     }
 
+    /** In this run, four nodes pause at three commands in a row. Each time, only an operator can help. */
+    @Test
+    void aPauseThatNoSkipCanEndIsReportedAtOnce() {
+        TestRuns.ofKind("upgrade-mistakes", SimulationOptions.DEFAULT)
+                .run(6_315)
+                .assertGood();
+    }
+
     @Test
     void groupsGetPastFailedCommandsBetweenSplitsAndTransactions() {
         assertGoodWithSkips("transaction-mistakes", TestRuns.TRANSACTIONS, 3);

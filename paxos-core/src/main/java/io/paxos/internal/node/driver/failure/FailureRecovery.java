@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   NONE ── a call fails, changes nothing, and needs no operator ──▶ PAUSED ── a skip is stored ──▶ NONE
- *                                                                      │ no skip within five election timeouts
+ *                                                                      │ no skip within five election timeouts,
+ *                                                                      │ or none is possible without force
  *   NONE ── any other call fails ──────────────────────────────────▶ FAILED
  *   FAILED ── a skip is stored ──▶ REBUILDING ── the state is that before the slot or the call ──▶ NONE
  *   FAILED ── a majority has applied the slot ──▶ the node stops
@@ -402,7 +403,10 @@ public final class FailureRecovery {
             skipAtMillis = submit(SkipCodec.commandFor(open.log.lastSlot() + 1, open.failure.skip()));
         }
         if (stage == Stage.PAUSED) {
-            if (nowMillis >= pauseEndMillis || (isPassed && nowMillis - lastPassedMillis >= pollMillis)) {
+            boolean isFutile = isPassed
+                    ? nowMillis - lastPassedMillis >= pollMillis
+                    : open.hasLastingRisk(members) && open.log.lastSlot() == parts.feed.knownChosen();
+            if (nowMillis >= pauseEndMillis || isFutile) {
                 send(new ApplyTask.EndPause(open.failure.skip()));
             }
             return;

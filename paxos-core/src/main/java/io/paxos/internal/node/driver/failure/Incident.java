@@ -139,16 +139,17 @@ final class Incident {
     List<String> risks(MembershipHistory members) {
         List<String> reasons = new ArrayList<>();
         add(silentMembers(members), "not answered, and may have applied the command", reasons);
-        List<NodeId> uncertain = new ArrayList<>(votersWith(members, voter -> kindOf(voter) == FAILED_IN_REPLAY));
-        uncertain.addAll(learnersWith(members, learner -> kindsOf(learner).contains(FAILED_IN_REPLAY)));
-        add(uncertain, "failed only in a replay, and may have applied the command before a restart", reasons);
+        add(
+                failedInReplay(members),
+                "failed only in a replay, and may have applied the command before a restart",
+                reasons);
         add(
                 learnersWith(
                         members,
                         learner -> kindsOf(learner).isEmpty() ? isKnownToRun(learner) : passed.containsKey(learner)),
                 "no vote, and not failed at the command",
                 reasons);
-        if (members.current().version() > membersAtCall.current().version() + 1) {
+        if (mayHaveUnknownMembers(members)) {
             reasons.add("the members have changed since, and a former one may have applied the command");
         }
         if (failure.call().kind() == FailedCall.Kind.PART) {
@@ -157,6 +158,21 @@ final class Incident {
             reasons.add("the command is the refund of a refused message, which is then lost");
         }
         return reasons;
+    }
+
+    /** Returns whether one of the {@link #risks} stays, however long this node waits. Only an operator can help then. */
+    boolean hasLastingRisk(MembershipHistory members) {
+        return mayHaveUnknownMembers(members) || !failedInReplay(members).isEmpty();
+    }
+
+    private boolean mayHaveUnknownMembers(MembershipHistory members) {
+        return members.current().version() > membersAtCall.current().version() + 1;
+    }
+
+    private List<NodeId> failedInReplay(MembershipHistory members) {
+        List<NodeId> nodes = new ArrayList<>(votersWith(members, voter -> kindOf(voter) == FAILED_IN_REPLAY));
+        nodes.addAll(learnersWith(members, learner -> kindsOf(learner).contains(FAILED_IN_REPLAY)));
+        return nodes;
     }
 
     /** Returns the members that have neither failed nor answered. */

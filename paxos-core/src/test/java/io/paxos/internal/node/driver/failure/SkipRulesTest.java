@@ -157,6 +157,15 @@ class SkipRulesTest {
 
         assertNeedsForce(
                 "[n2] has failed only in a replay, and may have applied the command before a restart", MEMBERS);
+        assertTrue(incident.hasLastingRisk(MEMBERS));
+    }
+
+    @Test
+    void aSilentMemberIsNoLastingRiskButTwoChangesOfTheMembersAre() {
+        choose(notice(FAILED, A, 1));
+
+        assertFalse(incident.hasLastingRisk(changedTo(2, List.of(A, B, W), List.of())));
+        assertTrue(incident.hasLastingRisk(changedTo(3, List.of(A, B, W), List.of())));
     }
 
     @Test
