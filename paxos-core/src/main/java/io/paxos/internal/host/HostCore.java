@@ -153,7 +153,10 @@ public final class HostCore<N extends HostedNode> {
         this.agent = new HostAgent(
                 settings.agent(), identity, root, directories, dormant, ticks.budget(), new AgentPorts(), random);
         this.relay = new Relay(
-                self, settings.relay(), new HostRelayPorts<>(this, platform, transport), platform.newRelayRandom());
+                self,
+                settings.relay(),
+                new HostRelayPorts<>(this, platform, transport, new WakeWaits(platform, platform::executeInRelay)),
+                platform.newRelayRandom());
         links.passRelayedTo((from, frame) -> {
             commitClock.observe(frame.seenMicros());
             platform.executeInRelay(() -> relay.receive(from, frame, clockMillis.getAsLong()));

@@ -12,14 +12,13 @@ import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the {@link Relay} of a host to its links, its replicas and its platform. */
-record HostRelayPorts<N extends HostedNode>(HostCore<N> core, HostPlatform<N> platform, Transport transport)
-        implements RelayPorts {
+record HostRelayPorts<N extends HostedNode>(
+        HostCore<N> core, HostPlatform<N> platform, Transport transport, WakeWaits wakeWaits) implements RelayPorts {
 
     @Override
     public void execute(Runnable input) {
@@ -56,9 +55,7 @@ record HostRelayPorts<N extends HostedNode>(HostCore<N> core, HostPlatform<N> pl
 
     @Override
     public void afterStart(int group, long millisMax, Runnable input) {
-        CompletableFuture<Boolean> due = core.dormant().startOf(group).copy();
-        platform.runAfter(TimeUnit.MILLISECONDS.toNanos(millisMax), () -> due.complete(false));
-        var unused = due.thenRun(() -> platform.executeInRelay(input));
+        wakeWaits.add(core.dormant().startOf(group), TimeUnit.MILLISECONDS.toNanos(millisMax), input);
     }
 
     @Override

@@ -45,14 +45,14 @@ public record HostSettings(
             int wakesMax) {
         public static final Crowding DEFAULT = new Crowding(8, 1, new SlotWaves.WaveThresholds(3, 18, 1_000), 64, 4);
 
-        /** Scales the wakes, which are bound by the processors. */
+        /** Scales the wakes with the processors. A wake mostly waits for its disk and its peers, so each gets four. */
         public Crowding forProcessors(int processors) {
             return new Crowding(
                     uncrowdedReplicasMax,
                     pauseMillisPerReplica,
                     waves,
                     places,
-                    Math.min(32, Math.max(wakesMax, processors)));
+                    Math.min(32, Math.max(wakesMax, 4 * processors)));
         }
     }
 

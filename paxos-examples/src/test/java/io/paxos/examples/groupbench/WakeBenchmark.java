@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -21,11 +23,13 @@ import java.util.stream.IntStream;
  * <pre>
  * seconds       until all writes have succeeded
  * cpu_s         processor time of the process meanwhile
- * busy_p50_ms   the median latency of the busy groups meanwhile. Each gets a write 10 ms after its last one
+ * own_cpu_s     the same, without what the process needs for the busy groups alone in that time
+ * busy_p50_ms   the median latency of the busy groups meanwhile. Each gets a write every 20 ms, also while one waits
  * </pre>
  */
 public final class WakeBenchmark {
     private static final int BUSY_GROUPS = 3;
+    private static final int IDLE_SECONDS = 5;
     private static final int FIRST_PORT = 24_701;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final byte[] COMMAND = new byte[16];
@@ -36,7 +40,8 @@ public final class WakeBenchmark {
     /** Guarded by itself. */
     private final List<Long> busyNanos = new ArrayList<>();
 
-    private volatile boolean isOver;
+    /** The processors that the process uses with the busy groups alone. */
+    private double idleLoad;
 
     private WakeBenchmark(int groups) {
         this.groups = groups;
@@ -52,16 +57,21 @@ public final class WakeBenchmark {
     }
 
     private void run(Path home, int rounds) throws InterruptedException {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try {
             IntStream.rangeClosed(1, 3).forEach(number -> hosts.add(start(home, number)));
             hosts.forEach(host -> host.awaitReady(TIMEOUT));
-            IntStream.rangeClosed(1, BUSY_GROUPS).forEach(this::keepBusy);
+            for (int group = 1; group <= BUSY_GROUPS; group++) {
+                int busy = group;
+                var unused = timer.scheduleAtFixedRate(() -> writeToBusy(busy), 7L * group, 20, TimeUnit.MILLISECONDS);
+            }
             System.out.println("warm-up " + writeToEach().toMap());
             ComparedRounds table = new ComparedRounds();
             for (int round = 0; round < rounds; round++) {
                 while (hosts.stream().anyMatch(host -> host.runningGroups().size() > BUSY_GROUPS)) {
                     TimeUnit.SECONDS.sleep(1);
                 }
+                measureIdleLoad();
                 Measures dormant = writeToEach();
                 TimeUnit.SECONDS.sleep(2);
                 if (hosts.get(0).runningGroups().size() < groups) {
@@ -74,9 +84,9 @@ public final class WakeBenchmark {
                 table.add("sleeping", sleeping);
                 table.add("dormant/sleeping", ratios);
             }
-            table.printMedians("seconds", "cpu_s", "busy_p50_ms");
+            table.printMedians("seconds", "cpu_s", "own_cpu_s", "busy_p50_ms");
         } finally {
-            isOver = true;
+            timer.shutdown();
             hosts.parallelStream().forEach(PaxosHost::close);
         }
     }
@@ -92,19 +102,22 @@ public final class WakeBenchmark {
                 .directory(home.resolve("n" + number))
                 .formatIfEmpty(true)
                 .dormantAtFounding(true)
-                .dormantAfter(Duration.ofMillis(10_000 + 100L * groups)) // It outlasts both measurements.
+                .dormantAfter(Duration.ofMillis(10_000 + 70L * groups)) // It outlasts both measurements.
                 .transport(transport.build())
                 .start();
     }
 
-    private void keepBusy(int group) {
+    private void measureIdleLoad() throws InterruptedException {
+        Duration before = cpuTime();
+        TimeUnit.SECONDS.sleep(IDLE_SECONDS);
+        idleLoad = cpuTime().minus(before).toMillis() / 1e3 / IDLE_SECONDS;
+    }
+
+    private void writeToBusy(int group) {
         long beganNanos = System.nanoTime();
         var unused = hosts.get(1).log(group).submit(COMMAND, TIMEOUT).whenComplete((result, failed) -> {
             synchronized (busyNanos) {
                 busyNanos.add(System.nanoTime() - beganNanos);
-            }
-            if (!isOver) {
-                CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS).execute(() -> keepBusy(group));
             }
         });
     }
@@ -120,9 +133,11 @@ public final class WakeBenchmark {
                 .toList()
                 .forEach(CompletableFuture::join);
         long nanos = System.nanoTime() - beganNanos;
+        double cpuSeconds = cpuTime().minus(cpuBefore).toMillis() / 1e3;
         Measures row = new Measures()
                 .add("seconds", nanos / 1e9)
-                .add("cpu_s", cpuTime().minus(cpuBefore).toMillis() / 1e3);
+                .add("cpu_s", cpuSeconds)
+                .add("own_cpu_s", cpuSeconds - idleLoad * nanos / 1e9);
         synchronized (busyNanos) {
             busyNanos.sort(null);
             return row.add("busy_p50_ms", (busyNanos.isEmpty() ? nanos : busyNanos.get(busyNanos.size() / 2)) / 1e6);

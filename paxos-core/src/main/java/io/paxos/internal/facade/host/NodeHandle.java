@@ -152,8 +152,8 @@ public record NodeHandle<M extends StateMachine>(
     }
 
     @Override
-    public long appliedCommands() {
-        return runtime().instruments().appliedCommands();
+    public long lastCommandSlot() {
+        return runtime().instruments().lastCommandSlot();
     }
 
     @Override

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -68,10 +67,10 @@ final class DormancySteps {
     /**
      * What the last sweep has seen of a running replica. The times are on the table's clock.
      *
-     * @param sinceMillis since when it has had no request, and this number of commands
+     * @param sinceMillis since when it has had no request, and no command after {@code commandSlot}
      * @param prefixSinceMillis since when it has had this known-chosen prefix
      */
-    record Disuse(long commands, long sinceMillis, long prefix, long prefixSinceMillis) {}
+    record Disuse(long commandSlot, long sinceMillis, long prefix, long prefixSinceMillis) {}
 
     private final NodeId self;
     private final DormantReplicas dormant;
@@ -217,6 +216,7 @@ final class DormancySteps {
             Row row = Objects.requireNonNull(dormant.entryOf(group)).row();
             activate(replica);
             dormant.endClaim(row);
+            replica.prefixAtWake = row.claim().knownChosen();
             if (replica.staysReserved) {
                 replica.staysReserved = false;
             } else {
@@ -239,12 +239,11 @@ final class DormancySteps {
             return RecentStarts.Progress.STOPPED;
         }
         if (node == null || !replica.hasFinishedStart(nowMillis)) {
-            return new RecentStarts.Progress(false, OptionalLong.empty(), false, 0);
+            return RecentStarts.Progress.STARTING;
         }
         SnapshotStatus snapshots = node.status().snapshots();
         long stateBytes = snapshots.bytes() + snapshots.laterBytes();
-        return new RecentStarts.Progress(
-                false, OptionalLong.of(node.appliedCommands()), node.hasOpenReads(), stateBytes);
+        return new RecentStarts.Progress(false, true, node.hasOpenReads(), stateBytes);
     }
 
     private boolean hasEndedClose(int group) {
@@ -381,19 +380,19 @@ final class DormancySteps {
             return null;
         }
         boolean hasDemand = dormant.takeDemand(group.number());
-        long commands = node.appliedCommands();
+        long commandSlot = node.lastCommandSlot();
         long prefix = idle.claim().knownChosen();
         Disuse last = replica.disuse;
         Disuse disuse = new Disuse(
-                commands,
-                last != null && last.commands == commands && !hasDemand ? last.sinceMillis : nowMillis,
+                commandSlot,
+                last != null && last.commandSlot == commandSlot && !hasDemand ? last.sinceMillis : nowMillis,
                 prefix,
                 last != null && last.prefix == prefix ? last.prefixSinceMillis : nowMillis);
         replica.disuse = disuse;
         if (last != null && disuse.sinceMillis != last.sinceMillis) {
             recent.onUse(replica.group);
         }
-        if (nowMillis - disuse.sinceMillis < recent.unusedMillisOf(replica.group, commands)
+        if (nowMillis - disuse.sinceMillis < recent.unusedMillisOf(replica.group, commandSlot > replica.prefixAtWake)
                 || dormant.isHeld(replica.group)) {
             return null;
         }

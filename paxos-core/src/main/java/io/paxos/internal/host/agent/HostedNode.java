@@ -102,8 +102,8 @@ public interface HostedNode {
         return 0;
     }
 
-    /** Returns how many commands the state machine has applied since the start. */
-    long appliedCommands();
+    /** Returns the slot of the last command that the state machine has applied since the start, or 0. */
+    long lastCommandSlot();
 
     /** Returns whether the node must keep running although it sleeps, for example for a watch or a transaction. */
     boolean hasDuty();

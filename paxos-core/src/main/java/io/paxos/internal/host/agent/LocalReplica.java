@@ -123,6 +123,9 @@ final class LocalReplica {
     /** Null until {@link DormancySteps} has seen the running node asleep. */
     DormancySteps.@Nullable Disuse disuse;
 
+    /** The known-chosen prefix with which the replica has last woken. */
+    long prefixAtWake;
+
     LocalReplica(
             int group,
             NodeId self,

@@ -4,7 +4,6 @@ package io.paxos.internal.host.agent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>It is <em>under pressure</em>: the heap is nearly full, or it is short and the replica has a large state.
  *       Further starts then wait until only a few such replicas are left.
- *   <li>It is part of a <em>scan</em>: many replicas have woken together, and this one has applied no command.
+ *   <li>It is part of a <em>scan</em>: many replicas have woken together, and this one has applied no new command.
  * </ul>
  *
  * <p>A replica that keeps returning is in regular use, and must be able to end its trial. It closes early only if the
@@ -57,12 +56,13 @@ final class RecentStarts {
      * What a replica on trial does.
      *
      * @param isStopped whether it has failed, or is deleted
-     * @param commands how many it has applied; empty until it has finished its start
+     * @param hasStarted whether it has finished its start
      * @param isReading whether a read waits in it
      * @param stateBytes the size of its snapshot and of the log after that
      */
-    record Progress(boolean isStopped, OptionalLong commands, boolean isReading, long stateBytes) {
-        static final Progress STOPPED = new Progress(true, OptionalLong.empty(), false, 0);
+    record Progress(boolean isStopped, boolean hasStarted, boolean isReading, long stateBytes) {
+        static final Progress STOPPED = new Progress(true, false, false, 0);
+        static final Progress STARTING = new Progress(false, false, false, 0);
     }
 
     private static final class Trial {
@@ -76,7 +76,6 @@ final class RecentStarts {
         boolean hasStarted;
         long startedMillis;
         long heldSinceMillis;
-        long commands;
         boolean isInScan;
         boolean closesEarly;
 
@@ -133,17 +132,16 @@ final class RecentStarts {
             int group = each.getKey();
             Trial trial = each.getValue();
             Progress replica = replicas.apply(group);
-            if (replica.commands().isPresent()) {
+            if (replica.hasStarted()) {
                 trial.stateBytes = replica.stateBytes();
                 trial.isLarge = trial.stateBytes > SMALL_BYTES_MAX;
             }
             if (replica.isStopped()) {
                 forget(group);
-            } else if (!trial.hasStarted && replica.commands().isPresent()) {
+            } else if (!trial.hasStarted && replica.hasStarted()) {
                 trial.hasStarted = true;
                 trial.startedMillis = nowMillis;
                 trial.heldSinceMillis = nowMillis;
-                trial.commands = replica.commands().getAsLong();
             } else if (replica.isReading() && nowMillis - trial.beganMillis < READING_MILLIS_MAX) {
                 trial.heldSinceMillis = nowMillis;
             } else if (isPlacementRecent && isOverdue(trial)) {
@@ -235,15 +233,20 @@ final class RecentStarts {
                 .toList();
     }
 
-    /** Returns for how long the replica must be unused before it closes. */
-    long unusedMillisOf(int group, long commands) {
+    /**
+     * Returns for how long the replica must be unused before it closes.
+     *
+     * @param hasNewCommand whether it has applied a command that it lacked when it closed. A follower that starts late
+     *     does that during its start
+     */
+    long unusedMillisOf(int group, boolean hasNewCommand) {
         // The caller that has woken a replica needs two election timeouts to repeat its request.
         long usualMillis = Math.max(unusedMillis, 2 * timeoutMillis);
         Trial trial = trials.get(group);
         if (trial == null) {
             return usualMillis;
         }
-        trial.isInScan &= commands == trial.commands || !trial.hasStarted;
+        trial.isInScan &= !hasNewCommand;
         EarlyCloses closes = recentEarlyCloses(group);
         boolean isRegular = closes != null && closes.count >= EARLY_CLOSES_MAX;
         boolean isBackAtOnce = closes != null && trial.beganMillis - closes.lastMillis < TRIAL_TIMEOUTS * timeoutMillis;

@@ -238,7 +238,7 @@ public final class Relay {
             return Long.MAX_VALUE;
         }
         if (nowMillis >= tickDueMillis) {
-            tickDueMillis = nowMillis + settings.tickMillis();
+            tickDueMillis = nowMillis + settings.tickMillis(busy.size());
             tick(nowMillis);
         }
         long routerDueMillis;
@@ -279,8 +279,11 @@ public final class Relay {
         }
         for (UsedGroup used : busy) {
             used.usedMillis = nowMillis;
-            Objects.requireNonNull(used.session).tick(nowMillis);
-            changed.add(used);
+            RelayedSession session = Objects.requireNonNull(used.session);
+            session.tick(nowMillis);
+            if (!session.isJoining()) { // Thousands may wait for dormant replicas, and have nothing to send.
+                changed.add(used);
+            }
         }
         if (nowMillis >= sweepDueMillis) {
             List.copyOf(groups.values()).stream()

@@ -16,9 +16,16 @@ public record RelaySettings(
     /** A deferred command is repeated at a tick. That must happen while the log still reserves its hash slot. */
     private static final long TICK_MILLIS_MAX = 100;
 
+    private static final int SESSIONS_PER_TICK_MILLI = 16;
+
     /** Returns the interval of the checks of deadlines, and the longest delay of an acknowledgement. */
     long tickMillis() {
         return Math.max(1, Math.min(TICK_MILLIS_MAX, timeoutMillis / 40));
+    }
+
+    /** Like {@link #tickMillis()}, but longer in a crowd, because each tick visits every busy session. */
+    long tickMillis(int busySessions) {
+        return Math.max(tickMillis(), Math.min(TICK_MILLIS_MAX, busySessions / SESSIONS_PER_TICK_MILLI));
     }
 
     long retransmitMillis() {

@@ -103,6 +103,11 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
         return session.isBusy();
     }
 
+    /** Returns whether the home has not yet accepted the link. */
+    boolean isJoining() {
+        return !home.isNone() && !hasJoined;
+    }
+
     // ---- the placement ----
 
     /** Adopts the group's latest record. Call it before each {@link #flush}. */

@@ -51,6 +51,8 @@ public final class CurrentSlot {
     /** The commands that the state machine has applied in this process. */
     private long appliedCommands;
 
+    private long lastCommandSlot;
+
     CurrentSlot(Application application, LogRules rules, EventRecording events, SkipTable skips) {
         this.application = application;
         this.rules = rules;
@@ -207,6 +209,7 @@ public final class CurrentSlot {
 
     private void endCommand(Position position, EmittedEvents emitted) {
         appliedCommands++;
+        lastCommandSlot = position.slot();
         wasRefused = emitted.isRefused();
         emitted.seal();
         if (!emitted.isEmpty()) {
@@ -235,6 +238,10 @@ public final class CurrentSlot {
     /** Returns whether any entry of the slot has taken effect. */
     boolean hasEntries() {
         return hasEntries;
+    }
+
+    long lastCommandSlot() {
+        return lastCommandSlot;
     }
 
     long appliedCommands() {

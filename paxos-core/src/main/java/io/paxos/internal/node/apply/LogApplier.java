@@ -601,6 +601,11 @@ public final class LogApplier {
         return currentSlot.appliedCommands();
     }
 
+    /** Returns the slot of the last of the {@link #appliedCommands}, or 0. */
+    public long lastCommandSlot() {
+        return currentSlot.lastCommandSlot();
+    }
+
     /**
      * Returns a number that rises with each command and each restore, and stays while the state is unchanged. An undone
      * command counts too, because a faulty step may have modified the state that it was given.

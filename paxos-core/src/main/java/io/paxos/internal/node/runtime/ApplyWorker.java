@@ -287,7 +287,7 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
         if (recordsLatency) {
             recordDuration(instruments.clock().nowNanos() - slotsStartNanos);
         }
-        instruments.onApplied(slotsStartNanos, logApplier.appliedCommands());
+        instruments.onApplied(slotsStartNanos, logApplier.appliedCommands(), logApplier.lastCommandSlot());
         publishProgress();
     }
 

@@ -2,7 +2,6 @@
 package io.paxos.internal.protocol.proposer;
 
 import io.paxos.internal.protocol.EffectsBuilder;
-import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Message.ChosenNotice;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
@@ -17,51 +16,35 @@ import java.util.List;
  * messages. A separate notice would wake each follower once more per slot. If no accept follows, the notice is sent
  * alone after a few milliseconds.
  *
- * <p>While the slots of a crowded host queue, a notice waits for several slots, or for one heartbeat interval. The
- * followers then apply those slots together, which saves them work.
- *
  * <p>While callers wait at a follower, the notice is sent at once. The follower can answer them only after it has
  * applied the slot itself.
  */
 final class ChosenNotifier {
 
-    /** The number of slots that a crowded host announces together. */
-    private static final int COLLECTED_SLOTS = 4;
-
-    private final Timing timing;
+    private final long delayMillis;
     private SlotSet unannounced = new SlotSet();
-    private int unannouncedCount;
     private long oldestChosenMillis;
 
-    ChosenNotifier(Timing timing) {
-        this.timing = timing;
+    /** @param delayMillis how long a notice may wait for the next accept */
+    ChosenNotifier(long delayMillis) {
+        this.delayMillis = delayMillis;
     }
 
     /** Adds a slot to the next announcement. */
     void chosen(long slot, long nowMillis) {
-        if (unannouncedCount++ == 0) {
+        if (unannounced.isEmpty()) {
             oldestChosenMillis = nowMillis;
         }
         unannounced.add(new SlotRange(slot, slot));
     }
 
     boolean isEmpty() {
-        return unannouncedCount == 0;
+        return unannounced.isEmpty();
     }
 
     /** Returns whether the notice has waited long enough for the next accept. */
     boolean isOverdue(long nowMillis) {
-        return nowMillis - oldestChosenMillis >= timing.noticeMillis();
-    }
-
-    /**
-     * Returns whether a crowded host has collected enough slots, or has waited long enough.
-     *
-     * @param alpha the followers may refuse votes if they have missed more than this many chosen slots
-     */
-    boolean hasCollectedEnough(int alpha, long nowMillis) {
-        return unannouncedCount >= Math.min(COLLECTED_SLOTS, alpha)
-                || nowMillis - oldestChosenMillis >= timing.heartbeatMillis();
+        return nowMillis - oldestChosenMillis >= delayMillis;
     }
 
     /** Announces all collected slots, with one notice per consecutive range. */
@@ -77,6 +60,5 @@ final class ChosenNotifier {
 
     void clear() {
         unannounced = new SlotSet();
-        unannouncedCount = 0;
     }
 }

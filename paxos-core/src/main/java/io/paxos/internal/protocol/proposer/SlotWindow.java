@@ -80,7 +80,7 @@ final class SlotWindow {
         this.pending = pending;
         this.replication = replication;
         this.readers = shared.readers;
-        this.notifier = new ChosenNotifier(shared.timing);
+        this.notifier = new ChosenNotifier(shared.timing.noticeMillis());
         this.retransmitter = new AcceptRetransmitter(shared.timing, scope, shared.acceptor);
     }
 
@@ -292,15 +292,9 @@ final class SlotWindow {
         replication.push(chosenInStep, learner.knownChosen(), out);
         chosenInStep.clear();
         boolean isUrgent = atOnce || includesRecoveredSlot || readers.hasHolders();
-        if (!notifier.isEmpty() && (isUrgent || isNoticeDue(out.nowMillis()))) {
+        if (!notifier.isEmpty() && (isUrgent || hasWork(out.nowMillis()) || notifier.isOverdue(out.nowMillis()))) {
             notifier.send(ballot, learner.knownChosen(), shared.memberships.otherVoters(), out);
         }
-    }
-
-    private boolean isNoticeDue(long nowMillis) {
-        return pace() == SlotPace.FREE
-                ? hasWork(nowMillis) || notifier.isOverdue(nowMillis)
-                : notifier.hasCollectedEnough(scope.membership().alpha(), nowMillis);
     }
 
     /** Resends overdue accepts to the voters that have not voted. */

@@ -112,8 +112,8 @@ record SimulatedHostedNode(HostCluster hosts, SimulatedCluster cluster, Simulate
     }
 
     @Override
-    public long appliedCommands() {
-        return process.appliedCommands();
+    public long lastCommandSlot() {
+        return process.lastCommandSlot();
     }
 
     @Override

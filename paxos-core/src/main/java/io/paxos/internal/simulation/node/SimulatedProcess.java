@@ -396,8 +396,8 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         return workers.applier().state().applied();
     }
 
-    public long appliedCommands() {
-        return workers.applier().state().appliedCommands();
+    public long lastCommandSlot() {
+        return workers.applier().state().lastCommandSlot();
     }
 
     public EventLog events() {

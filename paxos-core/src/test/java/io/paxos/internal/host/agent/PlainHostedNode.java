@@ -36,7 +36,7 @@ public interface PlainHostedNode extends HostedNode {
     }
 
     @Override
-    default long appliedCommands() {
+    default long lastCommandSlot() {
         return 0;
     }
 

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.internal.host.HostParts;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -56,8 +55,7 @@ class WakeQueueTest implements CapacitySource {
 
     /** Ends all earlier starts, and returns the next ones. */
     private List<Integer> step() {
-        recent.observe(
-                group -> new RecentStarts.Progress(false, OptionalLong.of(0), isReading, stateBytes), true, nowMillis);
+        recent.observe(group -> new RecentStarts.Progress(false, true, isReading, stateBytes), true, nowMillis);
         return queue.takeDue(group -> false, nowMillis);
     }
 
@@ -103,7 +101,7 @@ class WakeQueueTest implements CapacitySource {
         IntStream.rangeClosed(1, 9).forEach(group -> queue.add(group, false));
         assertEquals(List.of(1, 2, 3), step());
         assertEquals(List.of(), step());
-        assertEquals(TIMEOUT_MILLIS / 4, recent.unusedMillisOf(1, 5));
+        assertEquals(TIMEOUT_MILLIS / 4, recent.unusedMillisOf(1, true));
 
         recent.onClosed(1);
         assertEquals(List.of(4), step());
@@ -133,16 +131,16 @@ class WakeQueueTest implements CapacitySource {
         for (int closes = 0; closes < 2; closes++) {
             request(1, 1);
             step();
-            assertEquals(TIMEOUT_MILLIS / 4, recent.unusedMillisOf(1, 0));
+            assertEquals(TIMEOUT_MILLIS / 4, recent.unusedMillisOf(1, false));
             recent.onClosed(1);
         }
         request(1, 1);
         step();
-        assertEquals(UNUSED_MILLIS, recent.unusedMillisOf(1, 0));
+        assertEquals(UNUSED_MILLIS, recent.unusedMillisOf(1, false));
 
         isHeapNearlyFull = true;
         step();
-        assertEquals(TIMEOUT_MILLIS / 4, recent.unusedMillisOf(1, 0));
+        assertEquals(TIMEOUT_MILLIS / 4, recent.unusedMillisOf(1, false));
     }
 
     @Test
@@ -152,18 +150,18 @@ class WakeQueueTest implements CapacitySource {
         request(1, 1);
         step();
         step();
-        assertEquals(UNUSED_MILLIS, recent.unusedMillisOf(1, 0));
+        assertEquals(UNUSED_MILLIS, recent.unusedMillisOf(1, false));
 
         isHeapNearlyFull = true;
         for (int closes = 0; closes < 2; closes++) {
             step();
-            assertEquals(TIMEOUT_MILLIS / 4, recent.unusedMillisOf(1, 0));
+            assertEquals(TIMEOUT_MILLIS / 4, recent.unusedMillisOf(1, false));
             recent.onClosed(1);
             request(1, 1);
             step();
         }
         step();
-        assertEquals(UNUSED_MILLIS, recent.unusedMillisOf(1, 0));
+        assertEquals(UNUSED_MILLIS, recent.unusedMillisOf(1, false));
     }
 
     @Test
@@ -209,7 +207,7 @@ class WakeQueueTest implements CapacitySource {
         recent.onUse(2);
 
         assertEquals(List.of(1), recent.candidates());
-        assertEquals(UNUSED_MILLIS, recent.unusedMillisOf(2, 0));
+        assertEquals(UNUSED_MILLIS, recent.unusedMillisOf(2, false));
     }
 
     @Test
@@ -222,8 +220,8 @@ class WakeQueueTest implements CapacitySource {
             queue.add(9, false);
             step();
 
-            assertEquals(expectedMillis, recent.unusedMillisOf(1, 0));
-            assertEquals(UNUSED_MILLIS, recent.unusedMillisOf(2, 1));
+            assertEquals(expectedMillis, recent.unusedMillisOf(1, false));
+            assertEquals(UNUSED_MILLIS, recent.unusedMillisOf(2, true));
             IntStream.rangeClosed(1, 9).forEach(recent::onClosed);
         }
     }
@@ -236,10 +234,7 @@ class WakeQueueTest implements CapacitySource {
         recent.onFound(2, true);
         recent.onStart(1);
         for (nowMillis = 0; nowMillis < 100 * TIMEOUT_MILLIS; nowMillis += TIMEOUT_MILLIS) {
-            recent.observe(
-                    group -> new RecentStarts.Progress(false, OptionalLong.of(0), isReading, stateBytes),
-                    false,
-                    nowMillis);
+            recent.observe(group -> new RecentStarts.Progress(false, true, isReading, stateBytes), false, nowMillis);
         }
 
         assertFalse(recent.hasSpaceToStart(2, false));

@@ -9,8 +9,6 @@ import static io.paxos.internal.protocol.Given.members;
 import static io.paxos.internal.protocol.Given.memory;
 import static io.paxos.internal.protocol.Given.slot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.protocol.Effects;
 import io.paxos.internal.protocol.Event;
@@ -69,32 +67,13 @@ class ChosenNotifierTest {
     }
 
     @Test
-    void fourSlotsShareOneNotice() {
-        for (int i = 0; i < 8; i++) {
-            chooseSlotIn(QUEUEING_SLOT_MILLIS);
-        }
-
-        assertEquals(List.of(new SlotRange(6, 9), new SlotRange(10, 13)), announced);
-    }
-
-    @Test
-    void singleSlotIsAnnouncedAfterOneHeartbeatInterval() {
+    void aNoticeWaitsOnlyBrieflyForTheNextAccept() {
         chooseSlotIn(QUEUEING_SLOT_MILLIS);
 
-        collect(leader.later(Timing.DEFAULT.heartbeatMillis() - 1));
+        collect(leader.later(Timing.DEFAULT.noticeMillis() - 1));
         assertEquals(List.of(), announced);
         collect(leader.later(1));
         assertEquals(List.of(slot(6)), announced);
-    }
-
-    @Test
-    void laterSlotDoesNotExtendTheWait() {
-        chooseSlotIn(QUEUEING_SLOT_MILLIS);
-        chooseSlotIn(QUEUEING_SLOT_MILLIS);
-
-        collect(leader.later(Timing.DEFAULT.heartbeatMillis() - QUEUEING_SLOT_MILLIS));
-
-        assertEquals(List.of(new SlotRange(6, 7)), announced);
     }
 
     @Test
@@ -114,15 +93,5 @@ class ChosenNotifierTest {
         collect(leader.hear(C, new Message.ReadPointRequest(1, C.node(), 7)));
 
         assertEquals(List.of(slot(6)), announced);
-    }
-
-    @Test
-    void smallAlphaLimitsTheCollectedSlots() {
-        var notifier = new ChosenNotifier(Timing.DEFAULT);
-
-        notifier.chosen(1, 0);
-        assertFalse(notifier.hasCollectedEnough(2, 0));
-        notifier.chosen(2, 0);
-        assertTrue(notifier.hasCollectedEnough(2, 0));
     }
 }

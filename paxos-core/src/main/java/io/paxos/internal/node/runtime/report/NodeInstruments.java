@@ -19,6 +19,7 @@ public final class NodeInstruments {
     private final ProtocolMeter protocol;
     private final VolumeShare.Usage volume;
     private final AtomicLong appliedCommands = new AtomicLong();
+    private final AtomicLong lastCommandSlot = new AtomicLong();
     private volatile long snapshotStoredAtMillis;
 
     /** @param tickMillis the interval at which the core publishes its status */
@@ -80,9 +81,10 @@ public final class NodeInstruments {
     }
 
     /** Counts and times newly applied commands. The caller must hold the lock of the {@link ApplyWorker}. */
-    public void onApplied(long startNanos, long commandsSinceStart) {
+    public void onApplied(long startNanos, long commandsSinceStart, long commandSlot) {
         long count = commandsSinceStart - appliedCommands.getPlain();
         appliedCommands.setRelease(commandsSinceStart);
+        lastCommandSlot.setRelease(commandSlot);
         if (observers.isActive()) {
             observers.report(Measurement.APPLIED, clock.nowNanos() - startNanos, count);
         }
@@ -90,6 +92,10 @@ public final class NodeInstruments {
 
     public long appliedCommands() {
         return appliedCommands.get();
+    }
+
+    public long lastCommandSlot() {
+        return lastCommandSlot.get();
     }
 
     /** Records that the node has written or received a snapshot. */
