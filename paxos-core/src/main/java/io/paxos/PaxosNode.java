@@ -10,7 +10,7 @@ import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.facade.node.NodeMBean;
 import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.node.driver.failure.SkipRequest;
-import io.paxos.internal.node.runtime.NodeRuntime;
+import io.paxos.internal.node.runtime.LocalCommands;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -211,7 +211,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public byte[] submitAndWait(byte[] command, Duration timeout) {
-        return local.submitAndWait(command, timeout, NodeRuntime::submitWhenAdmitted);
+        return local.submitAndWait(command, timeout, LocalCommands::submitWhenAdmitted);
     }
 
     /**
@@ -223,7 +223,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
         local.prepareToBlock();
-        return LocalNode.awaitOutcome(local.submitter.execute(command, timeout, NodeRuntime::submitWhenAdmitted));
+        return LocalNode.awaitOutcome(local.submitter.execute(command, timeout, LocalCommands::submitWhenAdmitted));
     }
 
     // ---- reads ----------------------------------------------------------------------------------------------

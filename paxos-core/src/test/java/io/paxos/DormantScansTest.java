@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -54,9 +57,7 @@ class DormantScansTest {
         Transaction first = hosts.host(1).transaction().add(add(accountIn(2), 9));
         assertTrue(first.add(add(accountIn(3), 9)).commit(TIMEOUT).join().isCommitted());
         awaitRunningAtMost(0);
-        hosts.hosts().forEach(hosts::stop);
-        dormantAfter = Duration.ofMinutes(10);
-        hosts.startAll();
+        restartAll(Duration.ofMinutes(10));
     }
 
     @AfterAll
@@ -126,13 +127,36 @@ class DormantScansTest {
                 hosts.host(2).queryAll(Accounts.sum(), TIMEOUT).join().values().size());
     }
 
-    @Test
-    @Order(4)
-    void theFirstUpgradedHostReportsATenantWhoseNewReleaseFails() {
+    private void restartAll(Duration unused) {
         hosts.hosts().forEach(hosts::stop);
         machines = group -> new Accounts();
-        dormantAfter = Duration.ofMillis(500);
+        dormantAfter = unused;
         hosts.startAll();
+    }
+
+    @Test
+    @Order(4)
+    void aWriteToEachGroupIsNoScanEvenForAFollowerThatStartsLate() throws InterruptedException {
+        restartAll(Duration.ofMillis(500));
+        awaitRunningAtMost(0);
+        restartAll(Duration.ofMinutes(10));
+
+        IntStream.rangeClosed(1, GROUPS)
+                .mapToObj(group -> hosts.host(1).log(group).submit(add(accountIn(group), 1), TIMEOUT))
+                .toList()
+                .forEach(CompletableFuture::join);
+        BooleanSupplier allRun = () ->
+                hosts.hosts().stream().allMatch(host -> host.runningGroups().size() == GROUPS);
+        hosts.await("all replicas run", allRun);
+
+        TimeUnit.SECONDS.sleep(2); // The replicas of a scan close after two election timeouts.
+        assertTrue(allRun.getAsBoolean());
+    }
+
+    @Test
+    @Order(5)
+    void theFirstUpgradedHostReportsATenantWhoseNewReleaseFails() {
+        restartAll(Duration.ofMillis(500));
         awaitRunningAtMost(0);
         hosts.stop(hosts.host(3));
 

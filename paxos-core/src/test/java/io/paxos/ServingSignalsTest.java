@@ -180,10 +180,10 @@ class ServingSignalsTest {
         try (var cluster = TestCluster.builder(Machine::new).directory(root).start()) {
             PaxosNode node = cluster.leader();
             cluster.await("it is ready", node::isReady);
-            HeapBudget.Account results = Internals.runtimeOf(node).resultsAccount();
+            HeapBudget.Account results = Internals.runtimeOf(node).commands().results();
 
             results.add(2 * HeapBudget.BYTES_MAX);
-            assertFalse(node.isReady());
+            cluster.await("it is not ready", () -> !node.isReady()); // The status is reused for a moment.
             assertTrue(codesOf(node).contains(ProblemCode.STALLED));
 
             results.release(2 * HeapBudget.BYTES_MAX);

@@ -125,6 +125,7 @@ final class NodesUnderLoad implements Closeable {
         CountDownLatch answered = new CountDownLatch(commands);
         for (int i = 0; i < commands; i++) {
             CommandOutcome refused = nodes.get(leader)
+                    .commands()
                     .submit(new SubmittedCommand(new byte[bytes], 60_000, 0, outcome -> {
                         if (outcome instanceof CommandOutcome.Applied) {
                             answered.countDown();

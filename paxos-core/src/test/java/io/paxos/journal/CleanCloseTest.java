@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.journal;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -174,6 +175,22 @@ class CleanCloseTest implements HostLog.Platform {
 
         assertEquals(2, start().recovered().boot());
         assertEquals(6, forces());
+    }
+
+    @Test
+    void aDamagedRecordMeansAnOrdinaryStart() throws IOException {
+        Journal journal = found(1);
+        String segment = "segment-0000000000000001.log";
+        byte[] value = acknowledged.get(0).value().bytes();
+        closeCleanly(vote(journal));
+        disk.flip(segment, new String(disk.bytes(segment), ISO_8859_1).indexOf(new String(value, ISO_8859_1)));
+        disk.forgetCalls();
+
+        Journal damaged = journals.open(disk, CLUSTER, SELF.node(), JournalOptions.DEFAULT, 0);
+
+        assertEquals(1, damaged.damage().size());
+        assertTrue(
+                disk.calls().contains("delete " + CleanClose.FILE), disk.calls().toString());
     }
 
     @Test

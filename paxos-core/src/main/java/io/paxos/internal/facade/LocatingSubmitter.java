@@ -11,7 +11,7 @@ import io.paxos.internal.facade.node.CommandSubmitter.Intake;
 import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.facade.routed.RoutedLog;
 import io.paxos.internal.node.client.CommandOutcome;
-import io.paxos.internal.node.runtime.NodeRuntime;
+import io.paxos.internal.node.runtime.LocalCommands;
 import io.paxos.model.Position;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,7 +31,7 @@ public record LocatingSubmitter(ReplicatedLog log, Consumer<Position> onApplied)
         if (log instanceof PaxosNode node) {
             LocalNode local = api().localOf(node);
             Duration limit = timeout.orElse(local.configuration().submitTimeout());
-            return local.submitter.submit(command, limit, observing(NodeRuntime::submit));
+            return local.submitter.submit(command, limit, observing(LocalCommands::submit));
         }
         if (log instanceof RoutedLog routed) {
             return routed.submit(command, timeout.orElse(routed.defaultTimeout), this::observe);
@@ -42,12 +42,12 @@ public record LocatingSubmitter(ReplicatedLog log, Consumer<Position> onApplied)
 
     public byte[] submitAndWait(byte[] command, Duration timeout) {
         return log instanceof PaxosNode node
-                ? api().localOf(node).submitAndWait(command, timeout, observing(NodeRuntime::submitWhenAdmitted))
+                ? api().localOf(node).submitAndWait(command, timeout, observing(LocalCommands::submitWhenAdmitted))
                 : resultOf(PublicOutcomes.awaitOutcome(log, command, timeout));
     }
 
     private Intake observing(Intake intake) {
-        return (runtime, submission) -> intake.submit(runtime, submission.with(outcome -> {
+        return (commands, submission) -> intake.submit(commands, submission.with(outcome -> {
             observe(outcome);
             submission.completion().complete(outcome);
         }));

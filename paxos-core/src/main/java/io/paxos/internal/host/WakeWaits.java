@@ -3,11 +3,11 @@ package io.paxos.internal.host;
 
 import io.paxos.internal.host.link.SlotWaves;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,55 +18,65 @@ final class WakeWaits {
     /** A wait ends early by at most its length divided by this number. */
     private static final int EARLY_DIVISOR = 4;
 
-    /** Waits that expire together. Each holds its input until it ends. */
-    private record Batch(long dueNanos, List<AtomicReference<@Nullable Runnable>> waits) {}
+    /** Waits that expire together. A wait that has ended is null. */
+    private static final class Batch {
+        final long dueNanos;
+        final List<@Nullable Runnable> inputs = new ArrayList<>();
+
+        Batch(long dueNanos) {
+            this.dueNanos = dueNanos;
+        }
+    }
+
+    private record Wait(Batch batch, int index) {}
 
     private final SlotWaves.Alarms alarms;
-    private final Executor relay;
+    private final Consumer<Runnable> relay;
     private @Nullable Batch newest;
 
-    WakeWaits(SlotWaves.Alarms alarms, Executor relay) {
+    WakeWaits(SlotWaves.Alarms alarms, Consumer<Runnable> relay) {
         this.alarms = alarms;
         this.relay = relay;
     }
 
     /** Passes the input to the relay once, when the start has ended or the time is up. */
     void add(CompletableFuture<?> start, long nanosMax, Runnable input) {
-        AtomicReference<@Nullable Runnable> wait = new AtomicReference<>(input);
-        addToBatch(wait, nanosMax);
+        Wait wait = begin(input, nanosMax);
         var unused = start.thenRun(() -> {
-            Runnable open = wait.getAndSet(null);
-            if (open != null) {
-                relay.execute(open);
+            if (tryEnd(wait)) {
+                relay.accept(input);
             }
         });
     }
 
-    private synchronized void addToBatch(AtomicReference<@Nullable Runnable> wait, long nanosMax) {
+    private synchronized Wait begin(Runnable input, long nanosMax) {
         long dueNanos = alarms.nowNanos() + nanosMax;
         Batch batch = newest;
-        if (batch != null && dueNanos >= batch.dueNanos && dueNanos - batch.dueNanos <= nanosMax / EARLY_DIVISOR) {
-            batch.waits.add(wait);
-        } else {
-            Batch next = new Batch(dueNanos, new ArrayList<>(List.of(wait)));
-            newest = next;
+        if (batch == null || dueNanos < batch.dueNanos || dueNanos - batch.dueNanos > nanosMax / EARLY_DIVISOR) {
+            Batch next = new Batch(dueNanos);
             alarms.runAfter(nanosMax, () -> expire(next));
+            newest = next;
+            batch = next;
         }
+        batch.inputs.add(input);
+        return new Wait(batch, batch.inputs.size() - 1);
+    }
+
+    private synchronized boolean tryEnd(Wait wait) {
+        return wait.batch.inputs.set(wait.index, null) != null;
     }
 
     private void expire(Batch batch) {
-        List<Runnable> inputs = end(batch);
+        List<Runnable> inputs = endAll(batch);
         if (!inputs.isEmpty()) {
-            relay.execute(() -> inputs.forEach(Runnable::run));
+            relay.accept(() -> inputs.forEach(Runnable::run));
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // Two batches can be equal.
-    private synchronized List<Runnable> end(Batch batch) {
-        newest = newest == batch ? null : newest;
-        return batch.waits.stream()
-                .map(wait -> wait.getAndSet(null))
-                .filter(Objects::nonNull)
-                .toList();
+    private synchronized List<Runnable> endAll(Batch batch) {
+        newest = batch.equals(newest) ? null : newest;
+        List<Runnable> open = batch.inputs.stream().filter(Objects::nonNull).toList();
+        Collections.fill(batch.inputs, null);
+        return open;
     }
 }

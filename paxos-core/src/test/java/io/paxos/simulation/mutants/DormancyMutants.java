@@ -59,7 +59,7 @@ final class DormancyMutants {
                                 "storage.rename(name(), replicaName()); storage.createReserved(name());")
                         .caughtBy("DormancySimulationTest#aFoundingInBulkMeetsCrashesAndMoves", REASON),
                 Mutant.of("replica-closes-under-caller", "V8", "a replica closes although a request has found it")
-                        .in(REPLICAS, "demand.isRequested || demand.isKept", "demand.isKept")
+                        .in("ReplicaDemands", "demand.isRequested || demand.isKept", "demand.isKept")
                         .caughtBy("DormantTableTest#aRequestJustBeforeTheCloseKeepsTheReplica", REASON),
                 Mutant.of("dormant-time-after-inherited-value", "P10", "an inherited lease expires at once")
                         .in("proposer/Proposer", "if (last <= learner.knownChosen()) {", "{")

@@ -10,6 +10,7 @@ import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
+import io.paxos.internal.node.runtime.LocalCommands;
 import io.paxos.internal.node.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,11 +30,11 @@ public record CommandSubmitter(
     /** One of the runtime's ways to take a command. */
     public interface Intake {
         @Nullable
-        CommandOutcome submit(NodeRuntime runtime, SubmittedCommand submission);
+        CommandOutcome submit(LocalCommands commands, SubmittedCommand submission);
     }
 
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return submit(command, timeout, NodeRuntime::submit);
+        return submit(command, timeout, LocalCommands::submit);
     }
 
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout, Intake intake) {
@@ -44,9 +45,9 @@ public record CommandSubmitter(
         long timeoutMillis = Timeouts.millisOf(timeout);
         List<CompletableFuture<byte[]>> futures = new ArrayList<>(commands.size());
         for (byte[] command : List.copyOf(commands)) { // the copy rejects a null before any command is submitted
-            futures.add(submit(command, timeoutMillis, NodeRuntime::submitWithoutFlush));
+            futures.add(submit(command, timeoutMillis, LocalCommands::submitWithoutFlush));
         }
-        runtime.flushSubmissions();
+        runtime.commands().flush();
         return Collections.unmodifiableList(futures);
     }
 
@@ -66,12 +67,12 @@ public record CommandSubmitter(
         CompletableFuture<byte[]> future = new CompletableFuture<>();
         SubmittedCommand.Completion completion = outcome -> outcomeMapper.complete(future, outcome);
         var submission = new SubmittedCommand(copy, timeoutMillis, verdict.requiredRelease(), completion);
-        var refusal = intake.submit(runtime, submission);
+        var refusal = intake.submit(runtime.commands(), submission);
         return refusal == null ? future : CompletableFuture.failedFuture(outcomeMapper.exceptionOf(refusal, false));
     }
 
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        return execute(command, timeout, NodeRuntime::submit);
+        return execute(command, timeout, LocalCommands::submit);
     }
 
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout, Intake intake) {
@@ -92,14 +93,14 @@ public record CommandSubmitter(
         CompletableFuture<Outcome> future = new CompletableFuture<>();
         SubmittedCommand.Completion completion = outcome -> future.complete(outcomeMapper.outcomeOf(outcome, true));
         var submission = new SubmittedCommand(copy, timeoutMillis, verdict.requiredRelease(), completion);
-        var refusal = intake.submit(runtime, submission);
+        var refusal = intake.submit(runtime.commands(), submission);
         return refusal == null ? future : CompletableFuture.completedFuture(outcomeMapper.outcomeOf(refusal, false));
     }
 
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
         long timeoutMillis = Timeouts.millisOf(timeout);
         CompletableFuture<Outcome> future = new CompletableFuture<>();
-        runtime.lookUpOutcome(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
+        runtime.commands().lookUpOutcome(token.session(), token.boot(), token.sequence(), timeoutMillis, outcome -> {
             future.complete(
                     NodeOutcomes.settlesLookup(outcome)
                             ? outcomeMapper.outcomeOf(outcome, true)

@@ -64,6 +64,8 @@ final class DormancySteps {
     /** A crash loses at most this much of the dormant time. */
     private static final long CLOCK_MILLIS_MAX = 30 * 60_000;
 
+    private static final long WARNING_PAUSE_MILLIS = 10 * 60_000;
+
     /**
      * What the last sweep has seen of a running replica. The times are on the table's clock.
      *
@@ -95,6 +97,7 @@ final class DormancySteps {
     private long beganMillis;
     private long checkedMillis;
     private long storedMillis;
+    private long warnAtMillis = Long.MIN_VALUE;
 
     /** Takes the agent's maps of all replicas and of the active ones. */
     DormancySteps(
@@ -318,6 +321,8 @@ final class DormancySteps {
             checkedMillis = nowMillis;
             if (dormant.failedWakes.problem().isEmpty()) {
                 checkNext(nowMillis - beganMillis >= FIRST_RUN_TIMEOUTS * timeoutMillis);
+            } else if (dormant.isEmpty()) {
+                dormant.failedWakes.forget();
             } else {
                 dormant.wake(nextToCheck()); // A host that is not ready gets no requests that could clear it.
             }
@@ -367,7 +372,20 @@ final class DormancySteps {
                 && !(row.leads() && dormant.hasRunningPeer(row))
                 && budget.tryBegin(replica.group, Work.CLOSE)) {
             closing.add(replica.group);
+            warnIfUnderPressure(replica.group, nowMillis);
             closeAndCheck(replica, row);
+        }
+    }
+
+    private void warnIfUnderPressure(int group, long nowMillis) {
+        if (nowMillis >= warnAtMillis && recent.isUnderPressure(group)) {
+            warnAtMillis = nowMillis + WARNING_PAUSE_MILLIS;
+            dormant.logger()
+                    .warn(
+                            "{}: the heap is short, so group {} and other woken groups close again at once, and wakes"
+                                    + " are slow. If this lasts, raise -Xmx",
+                            self,
+                            group);
         }
     }
 

@@ -10,13 +10,10 @@ import io.paxos.internal.protocol.HostView;
 import io.paxos.message.Claim;
 import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
-import io.paxos.storage.IoFailures;
 import io.paxos.storage.Storage;
-import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -82,21 +79,6 @@ public final class DormantReplicas {
     /** @param started completes when the entry is removed */
     record Entry(Row row, State state, CompletableFuture<Boolean> started) {}
 
-    /** The reasons why a group's replica must keep running. */
-    private static final class Demand {
-        volatile boolean isRequested;
-        volatile boolean isKept;
-        volatile boolean hasMismatch;
-
-        /** Whether the wake must happen even if no caller is left. */
-        volatile boolean isOwed;
-
-        volatile boolean isWantedByPeer;
-
-        /** The calls of {@link #hold} without a {@link #release}. */
-        volatile int holds;
-    }
-
     public final DormancySettings settings;
     public final FailedWakes failedWakes = new FailedWakes();
 
@@ -106,18 +88,17 @@ public final class DormantReplicas {
     final DormantAccounts accounts;
     final DormantLogs logs;
 
-    private final Storage root;
+    private final DormantTableFile file;
     private final HostBeats beats;
     private final Platform platform;
     private final GroupTable<Entry> entries = new GroupTable<>();
-    private final GroupTable<Demand> demands = new GroupTable<>();
+    private final ReplicaDemands demands = new ReplicaDemands();
 
     /** Rises with each change of the rows that belong into the table. Guarded by this object. */
     private long changes;
 
     private final Object fileLock = new Object();
     private volatile long storedChanges;
-    private volatile long clockOffsetMillis;
     private volatile long boot;
     private volatile boolean isClosed;
     private volatile boolean hasStartedReplica;
@@ -126,7 +107,7 @@ public final class DormantReplicas {
     public DormantReplicas(
             DormancySettings settings, Storage root, HostBeats beats, VolumeShare.Usage volume, Platform platform) {
         this.settings = settings;
-        this.root = root;
+        this.file = new DormantTableFile(root, platform);
         this.beats = beats;
         this.platform = platform;
         this.accounts = new DormantAccounts(root, beats, platform);
@@ -178,10 +159,7 @@ public final class DormantReplicas {
         if (entries.get(group) == null) {
             return;
         }
-        Demand demand = demandOf(group);
-        demand.isOwed = true;
-        if (isForPeer && !demand.isWantedByPeer) {
-            demand.isWantedByPeer = true;
+        if (demands.owe(group, isForPeer)) {
             woken.add(group);
             platform.wakeAgent();
         }
@@ -201,7 +179,7 @@ public final class DormantReplicas {
         Entry entry;
         synchronized (this) {
             entry = entries.get(group);
-            if (entry == null || entry.state != State.WAKING || demandOf(group).isOwed) {
+            if (entry == null || entry.state != State.WAKING || demands.isOwed(group)) {
                 return false;
             }
             entries.set(group, new Entry(entry.row, State.DORMANT, new CompletableFuture<>()));
@@ -212,25 +190,21 @@ public final class DormantReplicas {
     }
 
     boolean isWantedByPeer(int group) {
-        return demandOf(group).isWantedByPeer;
+        return demands.isWantedByPeer(group);
     }
 
     /** Wakes the replica, and keeps it running until {@link #release}. Unlike a request, this is no use of it. */
     public void hold(int group) {
-        countHolds(group, 1);
+        demands.addHolds(group, 1);
         wake(group);
     }
 
     public void release(int group) {
-        countHolds(group, -1);
-    }
-
-    private synchronized void countHolds(int group, int more) {
-        demandOf(group).holds += more;
+        demands.addHolds(group, -1);
     }
 
     boolean isHeld(int group) {
-        return demandOf(group).holds > 0;
+        return demands.isHeld(group);
     }
 
     /** Completes when a woken replica has finished its start. A dependent action must not run inline. */
@@ -241,29 +215,12 @@ public final class DormantReplicas {
 
     /** Keeps the replica from becoming dormant in this process. It may be closing already, so wake it afterwards. */
     public void keepRunning(int group) {
-        Demand demand = demandOf(group);
-        if (!demand.isKept) {
-            demand.isKept = true;
-        }
+        demands.keep(group);
     }
 
     /** Records a request. Call it before the lookup of the replica, which then does not close under the caller. */
     public void onRequest(int group) {
-        Demand demand = demands.get(group);
-        if (demand != null && !demand.isRequested) {
-            demand.isRequested = true;
-        }
-    }
-
-    private Demand demandOf(int group) {
-        Demand demand = demands.get(group);
-        return demand != null ? demand : addDemand(group);
-    }
-
-    private synchronized Demand addDemand(int group) {
-        Demand demand = Objects.requireNonNullElseGet(demands.get(group), Demand::new);
-        demands.set(group, demand);
-        return demand;
+        demands.onRequest(group);
     }
 
     /**
@@ -324,6 +281,10 @@ public final class DormantReplicas {
 
     // ---- the agent ----
 
+    Logger logger() {
+        return platform.logger();
+    }
+
     @Nullable
     Entry entryOf(int group) {
         return entries.get(group);
@@ -331,12 +292,7 @@ public final class DormantReplicas {
 
     /** Returns whether the replica is kept, or was requested since the last call. */
     boolean takeDemand(int group) {
-        Demand demand = demandOf(group);
-        if (demand.isRequested) {
-            demand.isRequested = false;
-            return true;
-        }
-        return demand.isKept;
+        return demands.takeUse(group);
     }
 
     /**
@@ -348,8 +304,7 @@ public final class DormantReplicas {
     public boolean tryBeginClose(Row row, Consumer<Boolean> setVisible) {
         entries.set(row.group(), new Entry(row, State.CLOSING, new CompletableFuture<>()));
         setVisible.accept(false);
-        Demand demand = demandOf(row.group());
-        if (demand.isRequested || demand.isKept || isHeld(row.group())) {
+        if (demands.forbidsClose(row.group())) {
             setVisible.accept(true);
             remove(row.group());
             return false;
@@ -358,16 +313,9 @@ public final class DormantReplicas {
         return true;
     }
 
-    /**
-     * Takes the result of a check of the files. One mismatch can be a frame that has met the close. After two in a row,
-     * the replica keeps running, because damage that it tolerates would start it again and again.
-     */
+    /** Takes the result of a check of the files. A replica whose files differ from its row starts. */
     void onChecked(int group, boolean matches) {
-        Demand demand = demandOf(group);
-        if (!matches && demand.hasMismatch) {
-            keepRunning(group);
-        }
-        demand.hasMismatch = !matches;
+        demands.onChecked(group, matches);
         if (matches) {
             advance(group, State.DORMANT);
         } else {
@@ -412,8 +360,7 @@ public final class DormantReplicas {
         Entry entry = Objects.requireNonNull(entries.get(group));
         synchronized (this) {
             entries.set(group, null);
-            demandOf(group).isOwed = false;
-            demandOf(group).isWantedByPeer = false;
+            demands.onWoken(group);
         }
         entry.started.complete(true);
     }
@@ -422,19 +369,9 @@ public final class DormantReplicas {
 
     /** Reads the table and the accounts, and continues the clock. Without dormancy, only the times count. */
     DormantTable load() {
-        DormantTable table = readTable();
-        clockOffsetMillis = table.clockMillis() - clockMillis();
+        DormantTable table = file.load();
         accounts.load(table);
         return settings.equals(DormancySettings.OFF) ? DormantTable.EMPTY : table;
-    }
-
-    private DormantTable readTable() {
-        try {
-            return DormantTable.read(root);
-        } catch (IOException unusable) {
-            warn("is unusable, so all replicas start", unusable);
-            return DormantTable.EMPTY;
-        }
     }
 
     /**
@@ -451,7 +388,7 @@ public final class DormantReplicas {
     }
 
     long clockMillis() {
-        return clockOffsetMillis + TimeUnit.NANOSECONDS.toMillis(platform.nowNanos());
+        return file.clockMillis();
     }
 
     synchronized boolean isStored() {
@@ -474,7 +411,7 @@ public final class DormantReplicas {
         store();
     }
 
-    /** Makes all earlier changes durable. Blocks. If the disk refuses the table, this method deletes the old one. */
+    /** Makes all earlier changes durable. Blocks. */
     void store() {
         synchronized (fileLock) {
             accounts.store(); // A row may hold the only copy of its time so far.
@@ -482,10 +419,7 @@ public final class DormantReplicas {
             if (current == storedChanges) {
                 return;
             }
-            List<Row> rows = dormantRows();
-            if (!tryWrite(new DormantTable(boot, clockMillis(), rows))) {
-                var unused = tryWrite(DormantTable.EMPTY);
-            }
+            file.store(boot, dormantRows());
             storedChanges = current;
         }
     }
@@ -499,19 +433,5 @@ public final class DormantReplicas {
                 .filter(entry -> entry.state == State.DORMANT && !entry.row.isReserved())
                 .map(Entry::row)
                 .toList();
-    }
-
-    private boolean tryWrite(DormantTable table) {
-        try {
-            table.write(root);
-            return true;
-        } catch (IOException failed) {
-            warn("cannot be written, so the next start may take longer", failed);
-            return false;
-        }
-    }
-
-    private void warn(String problem, IOException cause) {
-        platform.logger().warn("the table of dormant replicas in {} {}: {}", root, problem, IoFailures.describe(cause));
     }
 }

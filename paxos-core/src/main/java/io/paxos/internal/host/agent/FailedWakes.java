@@ -22,6 +22,11 @@ public final class FailedWakes {
         return failures > 0 && failures < FAILURES_MAX;
     }
 
+    /** Forgets the failures, because no dormant replica is left that could disprove them. */
+    synchronized void forget() {
+        failures = 0;
+    }
+
     /** Returns why dormant replicas seem unable to start, or the empty string. */
     public synchronized String problem() {
         return failures == FAILURES_MAX ? lastProblem : "";

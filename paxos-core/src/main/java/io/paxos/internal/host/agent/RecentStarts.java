@@ -193,6 +193,12 @@ final class RecentStarts {
                 .count();
     }
 
+    /** Returns whether the replica is on trial, and the heap needs its space. */
+    boolean isUnderPressure(int group) {
+        Trial trial = trials.get(group);
+        return trial != null && isUnderPressure(trial);
+    }
+
     private boolean isUnderPressure(Trial trial) {
         return trial.isLarge ? isHeapShort : isHeapNearlyFull;
     }

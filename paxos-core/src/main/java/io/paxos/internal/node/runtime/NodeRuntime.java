@@ -11,14 +11,11 @@ import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.node.apply.InFlightGuard;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.apply.ReadTask;
-import io.paxos.internal.node.callback.HeapBudget;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.ServiceState;
-import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
-import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.member.CommandLimit;
@@ -38,7 +35,6 @@ import io.paxos.internal.node.runtime.report.StallReport;
 import io.paxos.internal.node.runtime.report.StatusObserver;
 import io.paxos.internal.node.runtime.report.StatusPublisher;
 import io.paxos.internal.node.runtime.request.CallbackExecutor;
-import io.paxos.internal.node.runtime.request.CapacityQueue;
 import io.paxos.internal.node.runtime.request.ClientSessions;
 import io.paxos.internal.node.runtime.request.LeaderTasks;
 import io.paxos.internal.node.runtime.request.LogRequest;
@@ -57,7 +53,6 @@ import io.paxos.internal.node.work.VolumeShare;
 import io.paxos.journal.JournalDamage;
 import io.paxos.model.DurableState;
 import io.paxos.model.NodeId;
-import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
 import io.paxos.transport.Introduction;
 import java.io.IOException;
@@ -100,7 +95,7 @@ public final class NodeRuntime {
     private final SubmissionLimiter limiter;
     private final CallbackExecutor callbacks;
     private final OpenSubmissions submissions;
-    private final CapacityQueue capacity = new CapacityQueue(this::refusesWaiting);
+    private final LocalCommands commands;
     private final OpenReads reads;
     private final CoreInbox inbox;
     private final AtomicInteger demandedRelease = new AtomicInteger();
@@ -189,6 +184,8 @@ public final class NodeRuntime {
         this.shutdown = new NodeShutdown(
                 node, components, stop, callbacks, leaderReporter, requests, threads, workers.queueClosers(), store);
         shutdown.runAtEnd(volume::close);
+        this.commands = new LocalCommands(
+                limiter, submissions, reads, callbacks, inbox, coreLock, stop, shutdown, instruments.commands());
         this.inFlight = workers.tasks().applier().state().inFlight();
         this.journalTasks = workers.tasks().journal();
         this.events = workers.tasks().snapshots().events();
@@ -341,82 +338,9 @@ public final class NodeRuntime {
 
     // ---- requests ---------------------------------------------------------------------------------------------------
 
-    /**
-     * Submits a command.
-     *
-     * @param submission its completion receives the outcome of an accepted command once, on the completion executor
-     * @return the refusal, or null if the node accepted the command
-     */
-    public @Nullable CommandOutcome submit(SubmittedCommand submission) {
-        return submit(submission, tryAdmit(submission), !submissions.willRunCore());
-    }
-
-    /**
-     * Works like {@link #submit}, but waits for capacity. The wait leaves a quarter of the timeout for the command.
-     * Under a lasting overload, each caller would otherwise be admitted at its deadline, and get an unknown outcome.
-     */
-    public @Nullable CommandOutcome submitWhenAdmitted(SubmittedCommand submission) {
-        long beganNanos = System.nanoTime();
-        boolean isAdmitted = capacity.await(() -> tryAdmit(submission), 3 * submission.timeoutMillis() / 4);
-        long leftMillis = Math.max(1, submission.timeoutMillis() - (System.nanoTime() - beganNanos) / 1_000_000);
-        var shortened = new SubmittedCommand(
-                submission.payload(), leftMillis, submission.requiredRelease(), submission.completion());
-        return submit(shortened, isAdmitted, true);
-    }
-
-    /** Works like {@link #submit}, but the command may wait for {@link #flushSubmissions} or the core's next tick. */
-    public @Nullable CommandOutcome submitWithoutFlush(SubmittedCommand submission) {
-        return submit(submission, tryAdmit(submission), false);
-    }
-
-    /** Lets the core take the submitted commands. */
-    public void flushSubmissions() {
-        if (!submissions.willRunCore() && !coreLock.isHeldByCurrentThread()) {
-            inbox.wakeCore();
-        }
-    }
-
-    /** Callbacks that wait for capacity would take the last threads of a saturated pool, which deliver results. */
-    private boolean refusesWaiting() {
-        return stop.isRequested() || callbacks.isSaturated();
-    }
-
-    /** Reserves capacity for the command, unless the node is overloaded or has stopped. */
-    private boolean tryAdmit(SubmittedCommand submission) {
-        return !stop.isRequested()
-                && !callbacks.isOverloaded()
-                && !inbox.limits().refusesCommands()
-                && limiter.tryReserve(submission.payload().length);
-    }
-
-    private @Nullable CommandOutcome submit(SubmittedCommand submission, boolean isAdmitted, boolean wakesCore) {
-        StopSignal.Stop earlierStop = stop.reason();
-        if (earlierStop != null || !isAdmitted) {
-            instruments.commands().onRefused();
-            return earlierStop != null ? earlierStop.outcome() : overload();
-        }
-        OpenSubmissions.Ticket ticket = submissions.open(submission.completion());
-        DriverInput input = driver -> driver.submit(submission.with(ticket));
-        if (!inbox.tryHold(input, 1, submission.payload().length)) {
-            if (wakesCore) {
-                inbox.put(input);
-            } else {
-                inbox.putWithoutWakeup(input);
-            }
-        }
-        shutdown.completeIfMissed(ticket);
-        return null;
-    }
-
-    /** Returns the node's share of the heap for results that wait for their callbacks. */
-    public HeapBudget.Account resultsAccount() {
-        return callbacks.results();
-    }
-
-    private CommandOutcome overload() {
-        return callbacks.lacksSpace()
-                ? new CommandOutcome.Refused(CommandOutcome.Reason.OVERLOADED, HeapBudget.RESULTS.describeRefusal())
-                : NodeOutcomes.OVERLOADED;
+    /** Returns the entrance for the commands of local callers. */
+    public LocalCommands commands() {
+        return commands;
     }
 
     /**
@@ -566,23 +490,6 @@ public final class NodeRuntime {
     public CompletableFuture<NodeId> transferBeforeClose() {
         inbox.put(driver -> reporter.onClosing());
         return transferLeadership(null);
-    }
-
-    /**
-     * Looks up a command whose outcome was unknown.
-     *
-     * @param completion receives one outcome by the timeout, on the completion executor unless it is refused at once
-     */
-    public void lookUpOutcome(
-            SessionId session, long boot, long sequence, long timeoutMillis, SubmittedCommand.Completion completion) {
-        SubmittedCommand.Completion counted = reads.tryCount(completion);
-        if (counted == null) {
-            completion.complete(NodeOutcomes.OVERLOADED);
-            return;
-        }
-        OpenSubmissions.Ticket ticket = submissions.openLookup(counted);
-        inbox.put(driver -> driver.lookUpOutcome(session, boot, sequence, timeoutMillis, ticket));
-        shutdown.completeIfMissed(ticket);
     }
 
     /** Returns the worker that applies the chosen slots, and that knows the applied state. */

@@ -223,7 +223,8 @@ class FailStopTest {
     }
 
     private CommandOutcome submit(NodeRuntime node, String command) {
-        return node.submit(new SubmittedCommand(command.getBytes(StandardCharsets.UTF_8), 60_000, 0, outcomes::add));
+        return node.commands()
+                .submit(new SubmittedCommand(command.getBytes(StandardCharsets.UTF_8), 60_000, 0, outcomes::add));
     }
 
     /** The outcome of the second command; the first may have been applied before the node failed. */

@@ -44,8 +44,8 @@ class HandOverTest {
     }
 
     private void applied(NodeRuntime node, String command) throws InterruptedException {
-        assertNull(
-                node.submit(new SubmittedCommand(command.getBytes(StandardCharsets.UTF_8), 60_000, 0, outcomes::add)));
+        assertNull(node.commands()
+                .submit(new SubmittedCommand(command.getBytes(StandardCharsets.UTF_8), 60_000, 0, outcomes::add)));
         assertInstanceOf(CommandOutcome.Applied.class, outcomes.poll(30, TimeUnit.SECONDS));
     }
 

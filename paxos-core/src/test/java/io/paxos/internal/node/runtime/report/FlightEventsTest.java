@@ -39,7 +39,7 @@ class FlightEventsTest {
                 node.instruments().stalls().check();
             };
             CompletableFuture<CommandOutcome> outcome = new CompletableFuture<>();
-            assertNull(node.submit(new SubmittedCommand(new byte[1_000], 30_000, 0, outcome::complete)));
+            assertNull(node.commands().submit(new SubmittedCommand(new byte[1_000], 30_000, 0, outcome::complete)));
             outcome.join();
             snapshotSlot = node.snapshot().join();
             recording.dump(file);

@@ -9,6 +9,7 @@ import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.node.callback.HeapBudget;
 import io.paxos.internal.node.driver.RecordLog;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.runtime.FaultyParts;
@@ -42,6 +43,17 @@ class CallbackExecutorTest {
         OpenReads full = new OpenReads(10, callbacks(0));
         assertNull(full.open(new UnusedReader(), true));
         assertNotNull(full.open(new UnusedReader(), false));
+    }
+
+    @Test
+    void aLookupReturnsItsShareOfTheHeap() {
+        OpenReads reads = new OpenReads(10, callbacks(1));
+
+        for (long bytes = 0; bytes <= HeapBudget.BYTES_MAX; bytes += HeapBudget.CALL_BYTES) {
+            var lookup = reads.tryCount(outcome -> {});
+            assertNotNull(lookup);
+            lookup.complete(NodeOutcomes.CLOSED);
+        }
     }
 
     @Test
