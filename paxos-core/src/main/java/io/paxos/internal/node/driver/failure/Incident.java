@@ -160,7 +160,7 @@ final class Incident {
         return reasons;
     }
 
-    /** Returns whether one of the {@link #risks} stays, however long this node waits. Only an operator can help then. */
+    /** Returns whether one of the {@link #risks} outlasts any wait. Only an operator can help then. */
     boolean hasLastingRisk(MembershipHistory members) {
         return mayHaveUnknownMembers(members) || !failedInReplay(members).isEmpty();
     }
