@@ -42,9 +42,11 @@ final class WakeWaits {
     /** Passes the input to the relay once, when the start has ended or the time is up. */
     void add(CompletableFuture<?> start, long nanosMax, Runnable input) {
         Wait wait = begin(input, nanosMax);
+        // The start may outlast many waits, so its action must not hold the input, which can contain a large query.
         var unused = start.thenRun(() -> {
-            if (tryEnd(wait)) {
-                relay.accept(input);
+            Runnable open = end(wait);
+            if (open != null) {
+                relay.accept(open);
             }
         });
     }
@@ -62,8 +64,9 @@ final class WakeWaits {
         return new Wait(batch, batch.inputs.size() - 1);
     }
 
-    private synchronized boolean tryEnd(Wait wait) {
-        return wait.batch.inputs.set(wait.index, null) != null;
+    /** Returns the input, or null if the wait has ended before. */
+    private synchronized @Nullable Runnable end(Wait wait) {
+        return wait.batch.inputs.set(wait.index, null);
     }
 
     private void expire(Batch batch) {

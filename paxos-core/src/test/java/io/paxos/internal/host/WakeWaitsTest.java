@@ -2,8 +2,11 @@
 package io.paxos.internal.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.host.link.SlotWaves;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -47,6 +50,24 @@ class WakeWaitsTest implements SlotWaves.Alarms {
         assertEquals(List.of(100L, 126L), List.copyOf(alarms.keySet()));
         alarms.values().forEach(Runnable::run);
         assertEquals("ab|c|", String.join("", ended));
+    }
+
+    @Test
+    void aStartThatLastsKeepsNoExpiredRequest() {
+        var start = new CompletableFuture<Boolean>();
+        WeakReference<byte[]> query = addQuery(start);
+
+        alarms.values().forEach(Runnable::run);
+        System.gc();
+
+        assertNull(query.get());
+        assertTrue(start.complete(true));
+    }
+
+    private WeakReference<byte[]> addQuery(CompletableFuture<Boolean> start) {
+        byte[] query = new byte[1];
+        waits.add(start, WAIT_NANOS, () -> ended.add("query of " + query.length));
+        return new WeakReference<>(query);
     }
 
     @Test

@@ -151,18 +151,26 @@ final class RecentStarts {
         judgeHeap();
     }
 
-    /** The measurement lags by a collection, so the known sizes count too. A state's objects exceed its bytes. */
+    /**
+     * The measurement lags by a collection, so the sizes of the newest states count too. A state's objects exceed its
+     * bytes. An older state is part of the measurement, and may belong to a replica that never closes.
+     */
     private void judgeHeap() {
         long largeBytes = 0;
         for (Trial trial : trials.values()) {
-            largeBytes += trial.isLarge ? trial.stateBytes : 0;
+            boolean isNew = nowMillis - trial.heldSinceMillis <= STARTING_TIMEOUTS * patienceMillis();
+            largeBytes += trial.isLarge && isNew ? trial.stateBytes : 0;
         }
         isHeapShort = largeBytes > capacity.heapBytes() / 8 || capacity.isHeapShort();
         isHeapNearlyFull = isHeapShort && (largeBytes > capacity.heapBytes() / 4 || capacity.isHeapNearlyFull());
     }
 
+    private long patienceMillis() {
+        return Math.max(timeoutMillis, PATIENCE_MILLIS_MIN);
+    }
+
     private boolean isOverdue(Trial trial) {
-        long patienceMillis = Math.max(timeoutMillis, PATIENCE_MILLIS_MIN);
+        long patienceMillis = patienceMillis();
         return trial.hasStarted
                 ? nowMillis - trial.heldSinceMillis > HELD_TIMEOUTS * patienceMillis
                 : nowMillis - trial.beganMillis > STARTING_TIMEOUTS * patienceMillis;

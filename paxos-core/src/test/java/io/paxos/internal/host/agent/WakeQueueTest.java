@@ -196,6 +196,19 @@ class WakeQueueTest implements CapacitySource {
     }
 
     @Test
+    void largeStatesThatNeverCloseCountOnlyUntilAMeasurementShowsThem() {
+        heapBytes = 4 * stateBytes;
+        request(1, 2);
+        step();
+        step();
+        assertEquals(List.of(1, 2), recent.candidates());
+
+        nowMillis += 10_001;
+        step();
+        assertEquals(List.of(), recent.candidates());
+    }
+
+    @Test
     void aLaterUseEndsTheTrial() {
         isHeapShort = true;
         request(1, 2);
