@@ -145,7 +145,13 @@ public enum FaultClass {
      * After the other faults, a node misses some commands, and needs many seconds to catch up. It must not report that
      * it is ready meanwhile. If the seed decides, one run in 16 with one log has it.
      */
-    LONG_CATCH_UP;
+    LONG_CATCH_UP,
+
+    /**
+     * The transports {@linkplain io.paxos.transport.Transport.Receiver#peerEnded report} ended processes. Some reports
+     * are late, missing or false. If the seed decides, one run in four has it.
+     */
+    END_REPORTS;
 
     private final boolean survivable;
 

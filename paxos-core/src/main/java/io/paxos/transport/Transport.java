@@ -267,5 +267,17 @@ public interface Transport extends AutoCloseable {
          * cannot detect copies never calls it.
          */
         default void refusedAsCopy(CopyRefusal refusal) {}
+
+        /**
+         * Reports that a peer's process has ended. If it was the leader, the others then elect a new one without
+         * waiting for the election timeout. Call it only after the last frame of that process. A broken connection is
+         * no proof of an end, but a port that then refuses connections is good evidence.
+         *
+         * <p>Safety never depends on this report, and a false one deposes no leader that a majority can reach. Any
+         * thread may call this method. Must not block or throw. A transport that cannot tell never calls it.
+         *
+         * @param process the identity with which the ended process has started its transport
+         */
+        default void peerEnded(Introduction process) {}
     }
 }

@@ -10,6 +10,9 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 class FaultyBuildsSimulationTest {
 
+    private static final SimulationOptions OF_NAMED_SEEDS =
+            SimulationOptions.DEFAULT.withFaults(FaultPlan.drawn().without(FaultClass.END_REPORTS));
+
     private static void assertGoodWithSkips(String kind, SimulationOptions options, int seeds) {
         long skipsBefore = FaultyBuilds.SKIPS.sum();
         for (long seed = 1; seed <= seeds; seed++) {
@@ -32,17 +35,13 @@ class FaultyBuildsSimulationTest {
     /** In this run, n2 restarts at a failed command, and is removed before it can announce its retry. */
     @Test
     void aNodeThatIsRemovedWhileItWaitsAnswersItsCallersAtOnce() {
-        TestRuns.ofKind("upgrade-mistakes", SimulationOptions.DEFAULT)
-                .run(1_620)
-                .assertGood();
+        TestRuns.ofKind("upgrade-mistakes", OF_NAMED_SEEDS).run(1_620).assertGood();
     }
 
     /** In this run, four nodes pause at three commands in a row. Each time, only an operator can help. */
     @Test
     void aPauseThatNoSkipCanEndIsReportedAtOnce() {
-        TestRuns.ofKind("upgrade-mistakes", SimulationOptions.DEFAULT)
-                .run(6_315)
-                .assertGood();
+        TestRuns.ofKind("upgrade-mistakes", OF_NAMED_SEEDS).run(6_315).assertGood();
     }
 
     @Test

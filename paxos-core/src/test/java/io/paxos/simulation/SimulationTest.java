@@ -152,7 +152,7 @@ class SimulationTest {
             case FORCE_FAILS, WRITE_FAILS, DISK_FULL -> TraceEvent.Kind.STOPPED;
             case READ_FAILS -> TraceEvent.Kind.START_REFUSED;
             case ROLLED_BACK_DIRECTORY -> TraceEvent.Kind.LOST_FOR_GOOD;
-            case CLOCKS_OUT_OF_BOUND, BOUNDED_READS, LOCAL_READERS, WITNESS, LATE_TIMERS ->
+            case CLOCKS_OUT_OF_BOUND, BOUNDED_READS, LOCAL_READERS, WITNESS, LATE_TIMERS, END_REPORTS ->
                 TraceEvent.Kind.MESSAGE_SENT;
             case IDLE_PERIODS, SLOW_LINKS, LONG_CATCH_UP, MOVING_ADDRESSES, RESTORES, PREFERRED_LEADERS, LOG_READERS ->
                 TraceEvent.Kind.MESSAGE_SENT;

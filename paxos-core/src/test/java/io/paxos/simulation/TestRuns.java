@@ -14,11 +14,12 @@ public final class TestRuns {
             .without(FaultClass.LOCAL_READERS)
             .without(FaultClass.WITNESS)
             .without(FaultClass.LATE_TIMERS)
-            .without(FaultClass.LONG_CATCH_UP);
+            .without(FaultClass.LONG_CATCH_UP)
+            .without(FaultClass.END_REPORTS);
 
     /**
-     * All faults except membership changes, stores, local readers, witnesses, late timers and a long catch-up. Most
-     * recorded seeds belong here.
+     * All faults except membership changes, stores, local readers, witnesses, late timers, a long catch-up and reports
+     * of ends. Most recorded seeds belong here.
      */
     public static final SimulationOptions FIXED_MEMBERS =
             SimulationOptions.DEFAULT.withFaults(IN_MEMORY.without(FaultClass.MEMBERSHIP));

@@ -27,6 +27,8 @@ import java.util.TreeSet;
  *      └── a live leader, or a new promise ──────────┴── timeout: canvass again with a new nonce
  * </pre>
  *
+ * <p>If the leader's process has ended, an {@link EarlyElection} replaces the first timeout.
+ *
  * <p>Unlike in Raft, a candidate needs no up-to-date log. It learns the missing values in phase 1.
  */
 final class Election {
@@ -42,6 +44,7 @@ final class Election {
     private final PeerClaims peers;
     private final SplittableRandom random;
     private final ElectionBackoff backoff;
+    private final EarlyElection early;
     private boolean started;
     private long dueMillis;
     private long failuresSeen;
@@ -93,6 +96,7 @@ final class Election {
         this.proposer = proposer;
         this.random = shared.random.split();
         this.backoff = new ElectionBackoff(random);
+        this.early = new EarlyElection(timing);
     }
 
     void onTime(EffectsBuilder out) {
@@ -109,6 +113,7 @@ final class Election {
             postpone(now);
         }
         pollAsWitness(out);
+        early.onTime(grants.isBound(now), now);
         if (!proposer.isIdle() || !health.mayCanvass()) {
             postpone(now); // only an idle replica that is able to lead starts an election
             return;
@@ -116,7 +121,11 @@ final class Election {
         if (needsFirstLeader() && followed.ballot().isNone() && peers.view().needsPermit() && isFirstToCanvass()) {
             dueMillis = now; // A new or dormant group has no leader to wait for.
         }
-        if (now >= dueMillis && !grants.isBound(now) && !leavesElectionToOthers(now)) {
+        if (isCanvassing() && early.isRepetitionDue(now)) {
+            askForSupport(out);
+        }
+        boolean isDue = now >= dueMillis || (early.isOn() && early.isTurn(earlyRank(), now));
+        if (isDue && !grants.isBound(now) && !leavesElectionToOthers(now)) {
             awaitsPermit = peers.view().needsPermit();
             if (!awaitsPermit) {
                 canvass(out);
@@ -124,6 +133,31 @@ final class Election {
                 postponedMillis = now;
             }
         }
+    }
+
+    /** Forgets the leader if it is this peer, and begins an early election. Its next heartbeat would undo both. */
+    void onPeerEnded(NodeId peer, EffectsBuilder out) {
+        Ballot leader = followed.ballot();
+        if (!leader.isNone() && leader.owner().node().equals(peer) && proposer.isIdle()) {
+            followed.forget();
+            early.begin(leader, out.nowMillis());
+        }
+        onTime(out);
+    }
+
+    /** A group on a host may wait long for its permit, so only its first candidate is early. */
+    private int earlyRank() {
+        if (peers.view().needsPermit()) {
+            return peers.isFirstCandidate(false) ? 0 : EarlyElection.NO_RANK;
+        }
+        return (int) memberships.forSlot(learner.knownChosen() + 1).voters().stream()
+                .filter(voter ->
+                        precedes(voter) && !voter.equals(early.endedLeader().owner()))
+                .count();
+    }
+
+    private boolean precedes(MemberId voter) {
+        return !voter.isWitness() && voter.node().compareTo(memberships.self().node()) < 0;
     }
 
     /**
@@ -212,25 +246,39 @@ final class Election {
         if (awaitsPermit) {
             return yieldMillis(nowMillis) > 0 ? yieldMillis(nowMillis) : Long.MAX_VALUE;
         }
+        if (early.isOn() && earlyRank() != EarlyElection.NO_RANK && !isHeldByClaim) {
+            return 0;
+        }
         return isHeldByClaim ? timing.electionTimeoutMaxMillis() : Math.max(0, dueMillis - nowMillis);
     }
 
     private void canvass(EffectsBuilder out) {
         hasCanvassed = true;
+        long usualMillis = dueMillis;
         postpone(out.nowMillis());
+        if (usualMillis > out.nowMillis()) {
+            dueMillis = usualMillis; // An early canvass that fails must not delay the usual one.
+        }
         if (!memberships.votesIn(learner.knownChosen() + 1)) {
             // Other voters govern the next slot. Compare commit indexes with them, because either side may have to
             // catch up.
             pollVoters(out);
+            early.end();
             return;
         }
         nonce = random.nextLong(1, Long.MAX_VALUE);
         supporters.clear();
         supporters.add(memberships.self());
+        askForSupport(out);
+        campaignIfGranted(out);
+    }
+
+    /** A repetition keeps the nonce, so that the answers of distant voters still count. */
+    private void askForSupport(EffectsBuilder out) {
+        early.onAsked(out.nowMillis());
         for (NodeId other : memberships.otherVoters()) {
             out.sendNow(other, new Canvass(nonce, learner.knownChosen()));
         }
-        campaignIfGranted(out);
     }
 
     /**
@@ -247,6 +295,10 @@ final class Election {
                 && !followed.isLive(out.nowMillis())
                 && !grants.isBound(out.nowMillis())
                 && out.nowMillis() >= pagingUntilMillis;
+        if (wouldPromise && early.isOn() && precedes(from) && !peers.view().needsPermit()) {
+            early.end(); // Two candidates would preempt each other.
+            nonce = 0;
+        }
         out.sendAfterWrites(
                 from.node(),
                 new CanvassReply(
@@ -266,7 +318,8 @@ final class Election {
         if (reply.granted()) {
             supporters.add(from);
             campaignIfGranted(out);
-        } else if (!reply.leader().owner().equals(memberships.self())) { // the sender may still follow this replica
+        } else if (!reply.leader().owner().equals(memberships.self()) // the sender may still follow this replica
+                && !reply.leader().equals(early.endedLeader())) {
             followed.onLeaderNamed(from.node(), reply.leader(), out.nowMillis());
         }
     }
@@ -277,6 +330,7 @@ final class Election {
         boolean hasQuorums = memberships.isPhase1Quorum(slot, support) && memberships.isPhase2Quorum(slot, support);
         if (hasQuorums && health.canLead() && memberships.votesIn(slot) && !grants.isBound(out.nowMillis())) {
             nonce = 0;
+            early.end();
             proposer.begin(out);
         }
     }
@@ -284,6 +338,7 @@ final class Election {
     /** Resets the election timer after a heartbeat from a leader with a quorum. */
     void onLeaderContact(long nowMillis) {
         backoff.reset();
+        early.end();
         hasCanvassed = false;
         contactMillis = nowMillis;
         postpone(nowMillis);
@@ -303,6 +358,7 @@ final class Election {
             lastPrepareMillis = nowMillis;
             contactMillis = nowMillis;
             candidateIsPreparing = true;
+            early.end();
             postpone(nowMillis);
         }
     }

@@ -141,6 +141,9 @@ public sealed interface Event {
      */
     record LinkCongested(NodeId peer, int delayMillisMax) implements Event {}
 
+    /** The peer's process seems to have ended. The event may be false, late or missing; see {@link EarlyElection}. */
+    record PeerEnded(NodeId peer) implements Event {}
+
     /**
      * The disk's health has changed. All flags are initially true, and the driver reports only changes.
      *

@@ -173,6 +173,8 @@ public final class Replica {
                 onHostView(changed.view(), out);
             } else if (event instanceof Event.CommandPostponed && voter != null) {
                 voter.onCommandPostponed();
+            } else if (event instanceof Event.PeerEnded ended && voter != null) {
+                voter.election().onPeerEnded(ended.peer(), out);
             } else if (event instanceof Event.ElectionPermitted && voter != null) {
                 voter.election().onPermit(out);
             } else {

@@ -3,11 +3,12 @@ package io.paxos.simulation.mutants;
 
 import java.util.List;
 
-/** Bugs in agreed time, and in the handling of slow links. */
+/** Bugs in agreed time, in early elections, and in the handling of slow links. */
 final class TimingMutants {
     private static final String CLOCK = "LeaderClock";
     private static final String CLOCK_TEST = "LeaderClockTest#";
     private static final String LINK_TEST = "SlowLinkTest#";
+    private static final String EARLY_TEST = "EarlyElectionTest#";
     private static final String NARROW = "it shortens a lifetime by less than an election takes";
     private static final String ONLY_SLOWER = "the cluster still recovers, only later";
 
@@ -15,6 +16,21 @@ final class TimingMutants {
 
     static List<Mutant> all() {
         return List.of(
+                Mutant.of(
+                                "report-of-any-peer-deposes",
+                                "P16",
+                                "the end of a follower makes the others forget the leader")
+                        .in("Election", " && leader.owner().node().equals(peer)", "")
+                        .caughtBy(EARLY_TEST + "theEndOfAnotherFollowerChangesNothing", ONLY_SLOWER),
+                Mutant.of("late-report-deposes", "P16", "a report on an earlier process ends the new one's leadership")
+                        .in("driver/Driver", "process.boot() >= parts.filter.bootOf(process.self())", "true")
+                        .caughtBy("EndedPeerTest#aLateReportOnAnEarlierProcessIsIgnored", ONLY_SLOWER),
+                Mutant.of("early-candidates-compete", "P16", "all followers of an ended leader canvass together")
+                        .in("EarlyElection", "rank * timing.heartbeatMillis()", "0")
+                        .caughtBy(EARLY_TEST + "theFirstVoterCanvassesAtOnceAndEachLaterOneATurnLater", ONLY_SLOWER),
+                Mutant.of("early-canvass-not-repeated", "P16", "a voter that notices the end late is not asked again")
+                        .in("Election", "isCanvassing() && early.isRepetitionDue(now)", "false")
+                        .caughtBy(EARLY_TEST + "aRefusedCanvassIsRepeatedWithItsNonceAndNamesNoLeader", ONLY_SLOWER),
                 Mutant.of("old-vote-advances-time", "P10", "an idle leader's votes advance time after later commands")
                         .in(CLOCK, "learner.agreedTimeMillis() + LEAD_MILLIS_MAX", "Long.MAX_VALUE")
                         .in(CLOCK, "return waitMillis > 0;", "return false;"),

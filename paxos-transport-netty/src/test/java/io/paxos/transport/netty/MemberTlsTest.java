@@ -239,7 +239,7 @@ class MemberTlsTest {
             public void onReceipt() {}
 
             @Override
-            public void onPong() {}
+            public void onPong(ControlFrame.Pong pong) {}
 
             @Override
             public void onClosed(String reason, boolean tlsRejected) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   SILENT ── a beat answers a new own beat ──▶ ALIVE ── no beat, or no new answer, within the timeout ──▶ SILENT
  *   any ── the peer connects with a release without beats ──▶ OLD
+ *   ALIVE ── the transport reports that the peer's process has ended ──▶ SILENT
  * </pre>
  *
  * <p>A partition in one direction thus ends {@code ALIVE} on both sides. The peer's claims count only in that state.
@@ -92,6 +93,14 @@ final class BeatLink {
             answeredBeat = answer.beat();
             answeredMillis = nowMillis;
         }
+    }
+
+    /** Ends the claims at the next {@link #updateState}. Returns false if a later process of the peer is known. */
+    boolean onEnded(long boot) {
+        if (boot >= peerBoot) {
+            receivedMillis = NEVER;
+        }
+        return boot >= peerBoot;
     }
 
     /** Records that the peer's next beat waits behind data that is still arriving. */

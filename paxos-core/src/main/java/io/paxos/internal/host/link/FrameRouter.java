@@ -4,6 +4,7 @@ package io.paxos.internal.host.link;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
 import io.paxos.model.FoundingId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,11 @@ final class FrameRouter<T> {
         if (route != null && route.receiver.equals(receiver)) {
             routes.set(group, null);
         }
+    }
+
+    /** Returns the receivers, in the order of their groups. */
+    List<T> receivers() {
+        return routes.toMap().values().stream().map(Route::receiver).toList();
     }
 
     /**

@@ -193,6 +193,22 @@ public final class HostBeats {
         });
     }
 
+    /** Withdraws the claims of an ended process at once. Returns false if the peer has started again since. */
+    synchronized boolean onPeerEnded(NodeId peer, long boot) {
+        BeatLink link = links.get(peer);
+        boolean isCurrent = link == null || link.onEnded(boot);
+        if (link != null && isCurrent && link.updateState(false, timeoutMillis(false), nowMillis)) {
+            notifyReplicasOf(peer);
+        }
+        return isCurrent;
+    }
+
+    private void notifyReplicasOf(NodeId peer) {
+        replicas.values().stream()
+                .filter(replica -> replica.peers.contains(peer))
+                .forEach(replica -> replica.onChange.run());
+    }
+
     /**
      * Judges the peers, and returns the beats to send.
      *
@@ -214,9 +230,7 @@ public final class HostBeats {
             }
             long delayMillis = Backlog.boundedMillis(congested.getOrDefault(peer, Duration.ZERO));
             if (link.updateState(isOld, Math.max(timeoutMillis(isReachable), delayMillis), millis)) {
-                replicas.values().stream()
-                        .filter(replica -> replica.peers.contains(peer))
-                        .forEach(replica -> replica.onChange.run());
+                notifyReplicasOf(peer);
             }
             if (isReachable && !isOld) {
                 link.poll(timing, own, millis).forEach(beat -> due.add(new Addressed(peer, beat)));

@@ -190,4 +190,14 @@ public final class HostLinks implements Transport.Receiver {
     public void refusedAsCopy(CopyRefusal refusal) {
         placementReceiver.refusedAsCopy(refusal);
     }
+
+    /** All replicas of a host end with its process. */
+    @Override
+    public void peerEnded(Introduction process) {
+        HostBeats known = beats;
+        if (known == null || known.onPeerEnded(process.self().node(), process.boot())) {
+            placementReceiver.peerEnded(process);
+            router.receivers().forEach(replica -> replica.onPeerEnded(process));
+        }
+    }
 }

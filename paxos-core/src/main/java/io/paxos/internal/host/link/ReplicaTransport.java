@@ -54,6 +54,10 @@ final class ReplicaTransport extends SharedTransport {
         return receiver;
     }
 
+    void onPeerEnded(Introduction host) {
+        receiver.peerEnded(host);
+    }
+
     @Override
     public void send(NodeId to, Frame frame) {
         // Only group 0 manages addresses. A request for them would keep the other replicas awake.

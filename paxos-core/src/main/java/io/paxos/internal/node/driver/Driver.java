@@ -51,6 +51,7 @@ import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import io.paxos.model.SlotRange;
 import io.paxos.transport.CopyRefusal;
+import io.paxos.transport.Introduction;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -370,6 +371,13 @@ public final class Driver {
     /** Stops this node, because a peer knows another process with the same member id. */
     public void onRefusedAsCopy(CopyRefusal refusal) {
         core.stopAsCopy(refusal.reason());
+    }
+
+    /** See {@link io.paxos.transport.Transport.Receiver#peerEnded}. Ignores a report about an earlier process. */
+    public void onPeerEnded(Introduction process) {
+        if (process.boot() >= parts.filter.bootOf(process.self())) {
+            core.stepAndDrain(new Event.PeerEnded(process.self().node()));
+        }
     }
 
     /** Counts frames that were dropped before they reached {@link #receive}. */

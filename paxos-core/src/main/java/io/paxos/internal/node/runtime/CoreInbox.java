@@ -13,6 +13,7 @@ import io.paxos.message.FrameCodec;
 import io.paxos.message.Message;
 import io.paxos.model.PieceMemory;
 import io.paxos.transport.CopyRefusal;
+import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -119,6 +120,13 @@ public final class CoreInbox implements Transport.Receiver, ReportInbox {
     public void refusedAsCopy(CopyRefusal refusal) {
         if (!stop.isRequested()) {
             queue.put(driver -> driver.onRefusedAsCopy(refusal));
+        }
+    }
+
+    @Override
+    public void peerEnded(Introduction process) {
+        if (!stop.isRequested()) {
+            put(driver -> driver.onPeerEnded(process));
         }
     }
 

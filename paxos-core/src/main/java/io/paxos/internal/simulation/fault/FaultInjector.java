@@ -3,6 +3,7 @@ package io.paxos.internal.simulation.fault;
 
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.simulation.FaultClass;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,6 +29,9 @@ public final class FaultInjector {
         faults.add(new StoreFaults(cluster));
         if (ownsMachines) {
             faults.add(new AddressFaults(cluster));
+        }
+        if (ownsMachines && cluster.config().has(FaultClass.END_REPORTS)) {
+            faults.add(new EndReports(cluster));
         }
     }
 

@@ -5,6 +5,7 @@ import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
+import io.paxos.transport.Introduction;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,12 @@ public final class SimulatedHost {
     public void onArrival(Frame frame) {
         if (process != null) {
             process.transport().onArrival(frame);
+        }
+    }
+
+    public void onPeerEnded(Introduction peer) {
+        if (process != null) {
+            process.transport().onPeerEnded(peer);
         }
     }
 

@@ -127,6 +127,10 @@ public final class SimulatedHostTransport implements Transport {
         batch.add(frame);
     }
 
+    void onPeerEnded(Introduction peer) {
+        receiver.peerEnded(peer);
+    }
+
     private void read(List<Frame> batch) {
         if (process.isRunning()) {
             receiver.receive(batch.size() > 1 ? throughBundle(batch) : batch);

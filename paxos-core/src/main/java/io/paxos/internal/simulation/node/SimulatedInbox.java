@@ -11,6 +11,7 @@ import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
 import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,11 @@ final class SimulatedInbox implements Transport.Receiver, HostTicks.TimedTask {
         inputs.add(input);
         environment.ticks().onInput();
         scheduleIterationBy(scheduler.nowMicros() + config.iterationMicros());
+    }
+
+    @Override
+    public void peerEnded(Introduction peer) {
+        put(driver -> driver.onPeerEnded(peer));
     }
 
     private void runIfDue() {

@@ -26,6 +26,7 @@ import io.paxos.model.NodeId;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
+import io.paxos.transport.Introduction;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +87,7 @@ public final class SimulatedNode {
     private @Nullable SimulatedHost host;
     private @Nullable SharedHardware hardware;
     private Consumer<Boolean> endListener = powerLost -> {};
+    private @Nullable Introduction lastIntroduction;
 
     public SimulatedNode(NodeId id, SimulatedCluster cluster, SimulatedClock clock, SplittableRandom random) {
         this.id = id;
@@ -391,6 +393,29 @@ public final class SimulatedNode {
     /** Sets what runs after each end of a process. It receives whether the power failed. */
     public void setEndListener(Consumer<Boolean> listener) {
         endListener = listener;
+    }
+
+    /** Like {@link #setEndListener}, but keeps the present listener. */
+    public void addEndListener(Consumer<Boolean> listener) {
+        endListener = endListener.andThen(listener);
+    }
+
+    /** Returns the identity of the running or the last process, or null before the first start. */
+    public @Nullable Introduction lastIntroduction() {
+        return lastIntroduction;
+    }
+
+    void onIntroduced(Introduction self) {
+        lastIntroduction = self;
+    }
+
+    /** Passes a report of this node's transport to its process, if one runs. */
+    public void onPeerEnded(Introduction peer) {
+        if (host != null) {
+            host.onPeerEnded(peer);
+        } else if (process != null) {
+            process.enqueue(driver -> driver.onPeerEnded(peer));
+        }
     }
 
     /**

@@ -247,9 +247,10 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
     void begin() throws IOException {
         ticks().begin(cluster.driverOptions(), this, 0);
         parts.environment().limits().join(this);
+        var introduction = new Introduction(
+                cluster.name(), node.member(), workers.recovered().boot());
+        node.onIntroduced(introduction);
         if (parts.link() != null) {
-            var introduction = new Introduction(
-                    cluster.name(), node.member(), workers.recovered().boot());
             parts.link().start(introduction, inbox);
         }
         cluster.network().connections().onStarted(transport);

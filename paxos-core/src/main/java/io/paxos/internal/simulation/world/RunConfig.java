@@ -198,6 +198,9 @@ public final class RunConfig {
         if (!overrides.hosts() && draws.isOn(FaultClass.LONG_CATCH_UP, separateRandom.nextInt(16) == 0)) {
             faults.add(FaultClass.LONG_CATCH_UP);
         }
+        if (draws.isOn(FaultClass.END_REPORTS, separateRandom.nextInt(4) == 0)) {
+            faults.add(FaultClass.END_REPORTS);
+        }
     }
 
     public boolean hasTinyLimits() {

@@ -2,6 +2,7 @@
 package io.paxos.internal.host.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -103,6 +104,21 @@ class HostBeatsTest {
         a.publish(GROUP, ACTIVE, List.of(D), () -> {});
         claimOnD(Claim.State.ACTIVE);
         assertEquals(ACTIVE, settledClaimOfA());
+    }
+
+    @Test
+    void theClaimsOfAnEndedHostEndAtOnceUnlessItHasStartedAgain() {
+        startOnA(D);
+        assertEquals(ACTIVE, settledClaimOfA());
+        d.publish(GROUP, Claim.NONE, List.of(A), wakes::incrementAndGet);
+
+        assertFalse(d.onPeerEnded(A, 0));
+        assertEquals(Map.of(A, ACTIVE), d.view(GROUP, List.of(A), List.of()).claims());
+
+        assertTrue(d.onPeerEnded(A, 1));
+        assertEquals(Map.of(), d.view(GROUP, List.of(A), List.of()).claims());
+        assertEquals(1, wakes.get());
+        assertEquals(ACTIVE, settledClaimOfA(), "the next beats correct a false report");
     }
 
     @Test

@@ -54,7 +54,7 @@ public final class Proxy implements AutoCloseable {
     }
 
     /** Closes all connections and discards the bytes in flight. */
-    void cut() {
+    public void cut() {
         List<Socket> all = List.copyOf(sockets);
         sockets.removeAll(all);
         all.forEach(Proxy::closeQuietly);

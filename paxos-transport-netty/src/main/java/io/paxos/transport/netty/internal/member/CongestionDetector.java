@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Measures the round trip of an outbound connection with pings, and detects a queue on its path. A ping travels with
  * other frames, so an idle connection sends none.
  *
- * <p>Two consecutive pings must be late. Only one is in flight, so a single pause of a process is no congestion.
+ * <p>Two consecutive pings must be late, even without the {@linkplain LoopStalls stalls} of both processes. A cold or
+ * busy JVM answers late too, and must not lengthen the next failover. Only one ping is in flight, so a single pause is
+ * no congestion, also with a peer that reports no stalls.
  *
  * <p>The connection's event loop reports the pings. Any thread may ask for the result.
  */
@@ -34,6 +36,7 @@ final class CongestionDetector {
     private final long delayNanosMax;
     private long shortestNanos;
     private long previousNanos;
+    private boolean wasQueued;
     private long pingSentNanos;
     private boolean awaitsPong;
     private volatile @Nullable Peak peak;
@@ -63,8 +66,12 @@ final class CongestionDetector {
         return true;
     }
 
-    /** Returns whether a period of congestion begins with this pong. */
-    boolean onPong(long nowNanos) {
+    /**
+     * Returns whether a period of congestion begins with this pong.
+     *
+     * @param stalls for how long the two processes were stalled meanwhile
+     */
+    boolean onPong(Duration stalls, long nowNanos) {
         if (!awaitsPong) {
             return false;
         }
@@ -73,11 +80,14 @@ final class CongestionDetector {
         long sustainedNanos = Math.min(latestNanos, previousNanos);
         previousNanos = latestNanos;
         shortestNanos = Math.min(shortestNanos, latestNanos);
+        boolean isQueued = latestNanos - stalls.toNanos() - shortestNanos >= QUEUE_NANOS_MIN;
+        boolean isSustained = isQueued && wasQueued;
+        wasQueued = isQueued;
         Peak known = peak;
         boolean replacesPeak = known == null
                 || sustainedNanos >= known.roundTripNanos
                 || nowNanos - known.measuredNanos >= MEMORY_NANOS / 2;
-        if (replacesPeak && sustainedNanos - shortestNanos >= QUEUE_NANOS_MIN) {
+        if (replacesPeak && isSustained) {
             peak = new Peak(sustainedNanos, nowNanos);
             return known == null || nowNanos - known.measuredNanos >= MEMORY_NANOS;
         }

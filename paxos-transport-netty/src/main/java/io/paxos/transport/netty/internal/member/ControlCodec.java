@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *                    | wire version min u16 | max u16 | frame bytes max u32 | cluster length u8 | cluster
  *                    | optional: status u8 | address length u8 | address
  *   refusal          reason u16 | text length u16 | text
+ *   pong             optional: stalled milliseconds u32
  *   too large        bytes u32
  *   all others       nothing
  * checksum u32   CRC32C of everything before
@@ -79,6 +80,8 @@ public final class ControlCodec {
             out.putShort((short) text.length).put(text);
         } else if (frame instanceof ControlFrame.TooLarge notice) {
             out.putInt(notice.bytes());
+        } else if (frame instanceof ControlFrame.Pong pong && pong.stalledMillis() > 0) {
+            out.putInt(pong.stalledMillis());
         }
         int length = out.position() + CHECKSUM_BYTES;
         out.putInt(HEADER_BYTES - 4, length);
@@ -185,7 +188,7 @@ public final class ControlCodec {
             case 4 -> new ControlFrame.Receipt();
             case 5 -> new ControlFrame.Probe();
             case 6 -> new ControlFrame.Ping();
-            case 7 -> new ControlFrame.Pong();
+            case 7 -> new ControlFrame.Pong(body.hasRemaining() ? body.getInt() : 0);
             case 8 -> new ControlFrame.TooLarge(body.getInt());
             default -> throw new MalformedFrameException("hello kind: " + kind + " is unknown to this version");
         };

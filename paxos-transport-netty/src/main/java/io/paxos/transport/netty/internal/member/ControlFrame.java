@@ -58,8 +58,17 @@ public sealed interface ControlFrame {
         }
     }
 
-    /** The answer to a {@link Ping}. */
-    record Pong() implements ControlFrame {}
+    /**
+     * The answer to a {@link Ping}.
+     *
+     * @param stalledMillis for how long the sender's process was {@linkplain LoopStalls stalled} since its last pong.
+     *     Releases before 0.6.0 report 0
+     */
+    record Pong(int stalledMillis) implements ControlFrame {
+        public Pong {
+            AllowedRange.require("stall", stalledMillis, 0, Integer.MAX_VALUE);
+        }
+    }
 
     /** Why a hello was refused. The codes are part of the format. */
     enum Reason {

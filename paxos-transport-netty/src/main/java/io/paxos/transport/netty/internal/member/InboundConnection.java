@@ -57,7 +57,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             new ControlFrame.Refusal(ControlFrame.Reason.NOT_AUTHENTICATED, "refused");
 
     private static final byte[] RECEIPT = ControlCodec.encode(new ControlFrame.Receipt());
-    private static final byte[] PONG = ControlCodec.encode(new ControlFrame.Pong());
+    private static final byte[] PROMPT_PONG = ControlCodec.encode(new ControlFrame.Pong(0));
 
     /** Lets the transport connect back to a peer. Called on the connection's event loop. */
     interface PeerListener {
@@ -88,6 +88,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private @Nullable HandshakeInfo peer;
     private @Nullable Future<?> helloTimeout;
     private @Nullable Future<?> receiptTimer;
+
+    /** The stalls of the event loop as of the last pong, or -1 before the first one. */
+    private long reportedStallNanos = -1;
 
     /** Length of the current frame, or 0 until its header is complete. */
     private int frameLength;
@@ -283,12 +286,21 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private void decodeControl(ChannelHandlerContext ctx, ByteBuf in) {
         ControlFrame control = ControlCodec.read(in);
         if (control instanceof ControlFrame.Ping) {
-            answer(ctx, PONG);
+            answer(ctx, nextPong(ctx));
         } else if (control instanceof ControlFrame.TooLarge notice && peer != null) {
             listener.onFrameTooLarge(peer, notice.bytes());
         } else if (control != null && !(control instanceof ControlFrame.Probe)) {
             closeMisbehaving(ctx, "an unexpected " + control);
         }
+    }
+
+    private byte[] nextPong(ChannelHandlerContext ctx) {
+        long totalNanos = local.stalledNanos(ctx.executor());
+        long millis = reportedStallNanos < 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(totalNanos - reportedStallNanos);
+        reportedStallNanos = totalNanos;
+        return millis == 0
+                ? PROMPT_PONG
+                : ControlCodec.encode(new ControlFrame.Pong((int) Math.min(millis, Integer.MAX_VALUE)));
     }
 
     private void decodeFrame(ChannelHandlerContext ctx, ByteBuf in) {

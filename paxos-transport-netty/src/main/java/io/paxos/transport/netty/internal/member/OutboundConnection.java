@@ -41,7 +41,7 @@ public final class OutboundConnection extends ByteToMessageDecoder {
 
         void onReceipt();
 
-        void onPong();
+        void onPong(ControlFrame.Pong pong);
 
         /**
          * Called once, when the connection is closed.
@@ -145,8 +145,8 @@ public final class OutboundConnection extends ByteToMessageDecoder {
             onRefusal(ctx, refusal);
         } else if (frame instanceof ControlFrame.Receipt && state == State.OPEN) {
             owner.onReceipt();
-        } else if (frame instanceof ControlFrame.Pong && state == State.OPEN) {
-            owner.onPong();
+        } else if (frame instanceof ControlFrame.Pong pong && state == State.OPEN) {
+            owner.onPong(pong);
         } else if (frame != null) {
             throw new MalformedFrameException("hello: " + frame + " was not expected here");
         }

@@ -73,6 +73,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     private final NodeId peer;
     private final EventLoop loop;
     private final PeerConnector connector;
+    private final PeerEndDetector ends;
     private final AtomicLong bytesInFlight = new AtomicLong();
 
     /** The borrowed pieces of the frames that are not in the channel yet. */
@@ -105,6 +106,9 @@ public final class OutboundLink implements PeerConnector.Listener {
     private @Nullable CongestionDetector lastDetector;
     private long lastRun;
 
+    /** The stalls of the event loop as of the last ping. Belongs to the event loop. */
+    private long stalledAtPingNanos;
+
     /** 0 unless the open connection joins two hosts that read bundles. Belongs to the event loop. */
     private int bundleBytesMax;
 
@@ -113,6 +117,7 @@ public final class OutboundLink implements PeerConnector.Listener {
         this.peer = peer;
         this.loop = loop;
         this.connector = new PeerConnector(local, peer, loop, resolver, InetAddress::getAllByName, this);
+        this.ends = new PeerEndDetector(local, loop);
     }
 
     // ---- the thread that runs the core ----
@@ -253,6 +258,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     void onPeerConnected(HandshakeInfo hello, @Nullable SocketAddress source) {
         inbound = hello;
         frameVersion = local.greeting().commonVersion(hello);
+        EventLoops.executeUnlessShutDown(loop, () -> ends.setInboundOpen(true));
         connector.onPeerConnected(hello, source);
     }
 
@@ -260,6 +266,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     void onPeerDisconnected(HandshakeInfo hello) {
         if (inbound == hello) {
             inbound = null;
+            EventLoops.executeUnlessShutDown(loop, () -> ends.setInboundOpen(false));
         }
     }
 
@@ -273,6 +280,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     }
 
     void close() {
+        EventLoops.executeUnlessShutDown(loop, ends::close);
         connector.close();
         pieces.close();
     }
@@ -289,6 +297,7 @@ public final class OutboundLink implements PeerConnector.Listener {
         Channel channel = connection.channel();
         if (connection.frameVersion() >= ControlFrame.Ping.FRAME_VERSION_MIN
                 && connection.congestion().startPingIfDue(System.nanoTime())) {
+            stalledAtPingNanos = local.stalledNanos(loop);
             channel.write(Unpooled.wrappedBuffer(PING));
         }
         List<Outgoing> sendable = takeSendable(frames);
@@ -439,6 +448,7 @@ public final class OutboundLink implements PeerConnector.Listener {
         int version = local.greeting().commonVersion(answer);
         int frameBytesMax = Math.min(local.greeting().frameBytesMax(), answer.frameBytesMax());
         oversized.onConnected(frameBytesMax);
+        ends.onOutboundOpened(answer, channel.remoteAddress());
         PeerWatchdog watchdog = new PeerWatchdog(local, peer, channel, version);
         watchdog.start();
         sizer = new SendBufferSizer(
@@ -483,9 +493,11 @@ public final class OutboundLink implements PeerConnector.Listener {
     }
 
     @Override
-    public void onPong() {
+    public void onPong(ControlFrame.Pong pong) {
         OpenConnection connection = open;
-        if (connection != null && connection.congestion().onPong(System.nanoTime())) {
+        Duration stalls =
+                Duration.ofMillis(pong.stalledMillis()).plusNanos(local.stalledNanos(loop) - stalledAtPingNanos);
+        if (connection != null && connection.congestion().onPong(stalls, System.nanoTime())) {
             LOG.info("{}: the link to {} is congested; a failover may take longer", local.nodeName(), peer);
         }
     }
@@ -494,6 +506,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     public void onDisconnected() {
         open = null;
         sizer = null;
+        ends.onOutboundClosed();
         drop(values.takeAll());
         drop(bulk.takeAll());
         values = new SendQueue(VALUES_IN_SOCKET_BYTES_MAX);

@@ -63,7 +63,7 @@ public final class PeerConnector implements OutboundConnection.Owner {
 
         void onReceipt();
 
-        void onPong();
+        void onPong(ControlFrame.Pong pong);
 
         void onDisconnected();
     }
@@ -335,8 +335,8 @@ public final class PeerConnector implements OutboundConnection.Owner {
     }
 
     @Override
-    public void onPong() {
-        listener.onPong();
+    public void onPong(ControlFrame.Pong pong) {
+        listener.onPong(pong);
     }
 
     private void onFailure(Throwable failure) {

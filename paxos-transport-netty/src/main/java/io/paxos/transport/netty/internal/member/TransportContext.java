@@ -3,12 +3,15 @@ package io.paxos.transport.netty.internal.member;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.util.concurrent.EventExecutor;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.guard.UnidentifiedConnections;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param unidentified inbound connections whose sender has not identified itself yet
  * @param warnings logs warnings that other processes can trigger
  * @param tls null in mode {@link TlsMode#OFF}
+ * @param stalls the connections of an event loop share one measurement
  */
 public record TransportContext(
         HandshakeInfo greeting,
@@ -33,7 +37,43 @@ public record TransportContext(
         ByteBufAllocator allocator,
         PiecePool pieces,
         Sockets sockets,
-        @Nullable MemberTls tls) {
+        @Nullable MemberTls tls,
+        Map<EventExecutor, LoopStalls> stalls) {
+
+    /** Creates the context of a transport that starts. */
+    public TransportContext(
+            HandshakeInfo greeting,
+            Transport.Receiver receiver,
+            TransportLimits limits,
+            PeerDirectory directory,
+            PeerRegistry registry,
+            UnidentifiedConnections unidentified,
+            TransportMetrics metrics,
+            RateLimitedLog warnings,
+            ByteBufAllocator allocator,
+            PiecePool pieces,
+            Sockets sockets,
+            @Nullable MemberTls tls) {
+        this(
+                greeting,
+                receiver,
+                limits,
+                directory,
+                registry,
+                unidentified,
+                metrics,
+                warnings,
+                allocator,
+                pieces,
+                sockets,
+                tls,
+                new ConcurrentHashMap<>());
+    }
+
+    /** See {@link LoopStalls#totalNanos}. The caller must run on that loop. */
+    long stalledNanos(EventExecutor loop) {
+        return stalls.computeIfAbsent(loop, LoopStalls::new).totalNanos();
+    }
 
     String nodeName() {
         return greeting.self().node().toString();

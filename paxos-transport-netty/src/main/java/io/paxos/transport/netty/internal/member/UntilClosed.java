@@ -3,6 +3,7 @@ package io.paxos.transport.netty.internal.member;
 
 import io.paxos.message.Frame;
 import io.paxos.transport.CopyRefusal;
+import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -28,6 +29,13 @@ public record UntilClosed(Transport.Receiver receiver, BooleanSupplier closed) i
     public void refusedAsCopy(CopyRefusal refusal) {
         if (!closed.getAsBoolean()) {
             receiver.refusedAsCopy(refusal);
+        }
+    }
+
+    @Override
+    public void peerEnded(Introduction process) {
+        if (!closed.getAsBoolean()) {
+            receiver.peerEnded(process);
         }
     }
 }

@@ -19,7 +19,7 @@ class CongestionDetectorTest {
     void onePingIsInFlightAndAtMostTenLeavePerSecond() {
         assertFalse(detector.startPingIfDue(pass(99)));
         assertTrue(detector.startPingIfDue(pass(1)));
-        detector.onPong(pass(1));
+        detector.onPong(Duration.ZERO, pass(1));
         assertFalse(detector.startPingIfDue(pass(98)));
         assertTrue(detector.startPingIfDue(pass(1)));
         assertFalse(detector.startPingIfDue(pass(1_000)));
@@ -35,6 +35,26 @@ class CongestionDetectorTest {
     void singlePausesAreNoCongestion() {
         roundTrips(900, 1, 2_000, 1, 2_000, 1);
         assertNull(detector.delayMax(nowNanos));
+    }
+
+    @Test
+    void aSlowProcessIsNoCongestion() {
+        for (int i = 0; i < 10; i++) {
+            roundTripWithStalls(400, 261);
+        }
+        assertNull(detector.delayMax(nowNanos));
+    }
+
+    @Test
+    void aQueueCountsInFullAlthoughTheProcessIsSlowToo() {
+        roundTripWithStalls(400, 260);
+        roundTripWithStalls(400, 260);
+        assertEquals(Duration.ofMillis(2_600), detector.delayMax(nowNanos));
+    }
+
+    private void roundTripWithStalls(long millis, long stalledMillis) {
+        assertTrue(detector.startPingIfDue(pass(100)));
+        detector.onPong(Duration.ofMillis(stalledMillis), pass(millis));
     }
 
     @Test
@@ -77,15 +97,15 @@ class CongestionDetectorTest {
 
     @Test
     void pongsWithoutAPingAreIgnored() {
-        detector.onPong(pass(1_000));
-        detector.onPong(pass(1_000));
+        detector.onPong(Duration.ZERO, pass(1_000));
+        detector.onPong(Duration.ZERO, pass(1_000));
         assertNull(detector.delayMax(nowNanos));
     }
 
     private void roundTrips(long... millis) {
         for (long each : millis) {
             assertTrue(detector.startPingIfDue(pass(100)));
-            detector.onPong(pass(each));
+            detector.onPong(Duration.ZERO, pass(each));
         }
     }
 

@@ -58,7 +58,15 @@ class ControlCodecTest {
                 HexFormat.of().formatHex(ControlCodec.encode(new ControlFrame.Ping())));
         assertEquals(
                 "f1505843" + "0001" + "0007" + "00000010" + "5c9acf77",
-                HexFormat.of().formatHex(ControlCodec.encode(new ControlFrame.Pong())));
+                HexFormat.of().formatHex(ControlCodec.encode(new ControlFrame.Pong(0))));
+    }
+
+    @Test
+    void aPongAppendsTheStallsOfItsSender() {
+        byte[] bytes = ControlCodec.encode(new ControlFrame.Pong(300));
+
+        assertEquals("f150584300010007000000140000012c", HexFormat.of().formatHex(bytes, 0, 16));
+        assertEquals(new ControlFrame.Pong(300), ControlCodec.decode(ByteBuffer.wrap(bytes)));
     }
 
     @Test

@@ -134,7 +134,7 @@ class InboundConnectionTest {
         wire.feed(hello(greeting(2, 3)));
         wire.answers();
         wire.feedByteByByte(ControlCodec.encode(new ControlFrame.Ping()));
-        assertEquals(List.of(new ControlFrame.Pong()), wire.answers());
+        assertEquals(List.of(new ControlFrame.Pong(0)), wire.answers());
         wire.finish();
     }
 

@@ -153,7 +153,7 @@ class PeerConnectionTest {
             public void onReceipt() {}
 
             @Override
-            public void onPong() {}
+            public void onPong(ControlFrame.Pong pong) {}
 
             @Override
             public void onDisconnected() {}

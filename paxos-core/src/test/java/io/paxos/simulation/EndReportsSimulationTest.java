@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation;
+
+import io.paxos.simulation.proof.FollowsModel;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs in which the transports report ended processes: truly, falsely, late or not at all. */
+@Tag("simulation")
+class EndReportsSimulationTest {
+
+    private static void assertGood(String kind, SimulationOptions options, int seeds) {
+        FaultPlan faults = options.faults().with(FaultClass.END_REPORTS).with(FaultClass.KILLS);
+        Simulation<?, ?, ?> simulation = TestRuns.ofKind(kind, options.withFaults(faults));
+        for (long seed = 1; seed <= seeds; seed++) {
+            (kind.equals("plain") ? FollowsModel.addTo(simulation) : simulation)
+                    .run(seed)
+                    .assertGood();
+        }
+    }
+
+    @Test
+    void leasesStillBind() {
+        assertGood("plain", TestRuns.LOCAL_READERS, 10);
+    }
+
+    @Test
+    void witnessesTakePart() {
+        assertGood("plain", TestRuns.WITNESS, 10);
+    }
+
+    @Test
+    void hostsElectForAllTheirGroups() {
+        assertGood("hosts", TestRuns.HOSTS, 3);
+    }
+}

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.member;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.EventLoop;
+import io.netty.util.ReferenceCountUtil;
+import io.paxos.transport.Introduction;
+import io.paxos.transport.netty.internal.connect.Connector;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that a peer's process has ended. The operating system then closes both connections, and refuses new ones.
+ * All state belongs to one event loop.
+ * <pre>
+ *   watching ── both connections are closed ──▶ probing ── the port refuses ──▶ reports the end
+ *      ▲                                           │
+ *      └── a connection opens, a probe stays open, or the last probe has failed in another way
+ * </pre>
+ *
+ * <p>A <em>probe</em> is a TCP connection without any bytes, to the address that has last worked. The port of an ending
+ * process may still accept it, and resets it a moment later. So a probe that closes is repeated. A proxy that accepts
+ * and closes every probe proves nothing.
+ *
+ * <p>The inbound connection must be closed too. Its queued heartbeats would otherwise follow the report, and a firewall
+ * that rejects only new connections would look like an end.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed close needs no handling.
+final class PeerEndDetector {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerEndDetector.class);
+
+    private static final int PROBES_MAX = 4;
+
+    /** A probe that stays open for this long has reached a running process. */
+    private static final long OPEN_MILLIS_MAX = 100;
+
+    private record Suspect(HandshakeInfo process, InetSocketAddress address) {}
+
+    private final TransportContext local;
+    private final EventLoop loop;
+
+    /** The process at the other end of the last outbound connection. Null after its probes have begun. */
+    private @Nullable Suspect suspect;
+
+    private boolean isOutboundOpen;
+
+    /** A peer that has never connected cannot be the leader, so it needs no probe. */
+    private boolean hasInboundClosed;
+
+    /** Rises with each change that makes the probes in progress obsolete. */
+    private long generation;
+
+    PeerEndDetector(TransportContext local, EventLoop loop) {
+        this.local = local;
+        this.loop = loop;
+    }
+
+    void onOutboundOpened(HandshakeInfo process, @Nullable SocketAddress address) {
+        suspect = address instanceof InetSocketAddress socket ? new Suspect(process, socket) : null;
+        isOutboundOpen = true;
+        generation++;
+    }
+
+    void onOutboundClosed() {
+        isOutboundOpen = false;
+        probeIfSilent();
+    }
+
+    void setInboundOpen(boolean isOpen) {
+        hasInboundClosed = !isOpen;
+        generation += isOpen ? 1 : 0;
+        probeIfSilent();
+    }
+
+    /** Ends the detection, because this node closes the link itself. */
+    void close() {
+        suspect = null;
+        generation++;
+    }
+
+    private void probeIfSilent() {
+        Suspect silent = suspect;
+        if (silent != null && !isOutboundOpen && hasInboundClosed) {
+            suspect = null;
+            new Probe(silent, generation, 1).connect();
+        }
+    }
+
+    private final class Probe extends ChannelInboundHandlerAdapter {
+        private final Suspect target;
+        private final long ofGeneration;
+        private final int number;
+        private boolean hasStayedOpen;
+
+        Probe(Suspect target, long ofGeneration, int number) {
+            this.target = target;
+            this.ofGeneration = ofGeneration;
+            this.number = number;
+        }
+
+        void connect() {
+            Bootstrap bootstrap = new Bootstrap()
+                    .channelFactory(local.sockets().dialling())
+                    .option(ChannelOption.ALLOCATOR, local.allocator())
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, local.limits().connectTimeoutMillis())
+                    .handler(this);
+            Connector.connect(bootstrap, loop, target.address, this::onFailure);
+        }
+
+        private void onFailure(Throwable failure) {
+            if (!(failure instanceof ConnectException) || failure instanceof ConnectTimeoutException) {
+                repeat(); // A reset during the handshake arrives here too.
+            } else if (generation == ofGeneration) {
+                HandshakeInfo process = target.process;
+                LOG.info("{}: {} has ended; {} refuses connections", local.nodeName(), process, target.address);
+                local.receiver().peerEnded(new Introduction(process.cluster(), process.self(), process.boot()));
+            }
+        }
+
+        private void repeat() {
+            if (generation == ofGeneration && number < PROBES_MAX && !loop.isShuttingDown()) {
+                new Probe(target, ofGeneration, number + 1).connect();
+            }
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext ctx) {
+            loop.schedule(() -> closeAsOpen(ctx.channel()), OPEN_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        }
+
+        private void closeAsOpen(Channel channel) {
+            hasStayedOpen = true;
+            channel.close();
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            ReferenceCountUtil.release(message);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            ctx.close();
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            if (!hasStayedOpen) {
+                repeat();
+            }
+        }
+    }
+}
