@@ -273,8 +273,9 @@ public interface Transport extends AutoCloseable {
          * waiting for the election timeout. Call it only after the last frame of that process. A broken connection is
          * no proof of an end, but a port that then refuses connections is good evidence.
          *
-         * <p>Safety never depends on this report, and a false one deposes no leader that a majority can reach. Any
-         * thread may call this method. Must not block or throw. A transport that cannot tell never calls it.
+         * <p>Safety never depends on this report. After a false one, this voter counts as cut off from the leader until
+         * the next heartbeat, which can cause a needless election. Any thread may call this method. Must not block or
+         * throw. A transport that cannot tell never calls it.
          *
          * @param process the identity with which the ended process has started its transport
          */

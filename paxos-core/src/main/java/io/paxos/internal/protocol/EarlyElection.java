@@ -77,6 +77,7 @@ final class EarlyElection {
     /** Records a canvass, or its repetition. */
     void onAsked(long nowMillis) {
         askedMillis = nowMillis;
-        pauseMillis = isOn() ? Math.max(timing.tickMillis() / 2 + 1, 2 * pauseMillis) : 0;
+        long firstMillis = timing.tickMillis() / 2 + 1; // The next tick is in time.
+        pauseMillis = Math.min(timing.heartbeatMillis(), Math.max(firstMillis, 2 * pauseMillis));
     }
 }

@@ -135,9 +135,12 @@ final class Election {
         }
     }
 
-    /** Forgets the leader if it is this peer, and begins an early election. Its next heartbeat would undo both. */
+    /**
+     * Forgets the leader if it is this peer, and begins an early election. Its next heartbeat would undo both. Without
+     * a leader, the promise counts: a sleeping replica forgets its leader as soon as the host withdraws that claim.
+     */
     void onPeerEnded(NodeId peer, EffectsBuilder out) {
-        Ballot leader = followed.ballot();
+        Ballot leader = followed.ballot().isNone() ? acceptor.promised() : followed.ballot();
         if (!leader.isNone() && leader.owner().node().equals(peer) && proposer.isIdle()) {
             followed.forget();
             early.begin(leader, out.nowMillis());
@@ -206,7 +209,8 @@ final class Election {
             return proposer.isRecovered() ? ElectionNeed.NONE : ElectionNeed.RUNNING;
         }
         if (!awaitsPermit) {
-            return isCanvassing() && !wasRefused && !isHeldByClaim ? ElectionNeed.RUNNING : ElectionNeed.NONE;
+            boolean mayWin = !wasRefused || early.isOn(); // An early canvass is repeated, so it keeps its permit.
+            return isCanvassing() && mayWin && !isHeldByClaim ? ElectionNeed.RUNNING : ElectionNeed.NONE;
         }
         if (!isRequested && yieldMillis(nowMillis) > 0) {
             return ElectionNeed.NONE;

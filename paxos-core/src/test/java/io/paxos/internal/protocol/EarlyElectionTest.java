@@ -16,15 +16,20 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.protocol.ReplicaStatus.Role;
+import io.paxos.message.Claim;
 import io.paxos.message.Message.Canvass;
 import io.paxos.message.Message.CanvassReply;
 import io.paxos.message.Message.Heartbeat;
+import io.paxos.message.Message.Prepare;
 import io.paxos.message.Message.ReadRound;
 import io.paxos.model.Ballot;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -100,7 +105,7 @@ class EarlyElectionTest {
 
         replica.hear(C, new CanvassReply(nonce, false, LEADER, LEADER, 0));
         assertEquals(Ballot.NONE, replica.replica.status().leader());
-        assertEquals(List.of(6L, 18L, 42L, 90L, 186L), canvassesOf(replica));
+        assertEquals(List.of(6L, 18L, 42L, 90L, 140L, 190L, 240L, 290L), canvassesOf(replica));
 
         replica.hear(C, new CanvassReply(nonce, true, LEADER, Ballot.NONE, 0));
         assertEquals(Role.PREPARING, replica.replica.status().role());
@@ -144,6 +149,30 @@ class EarlyElectionTest {
         assertFalse(asks(endOf(C, replica)));
         assertEquals(LEADER, replica.replica.status().leader());
         assertEquals(List.of(), canvassesOf(replica));
+    }
+
+    @Test
+    void aVoterThatHasOnlyPromisedToTheEndedProcessIsEarlyToo() {
+        Stepper replica = Stepper.of(memory(B, members(3)));
+        replica.at(0);
+        replica.hear(A, new Prepare(LEADER, 1, 1));
+
+        assertTrue(asks(endOf(A, replica)));
+    }
+
+    @Test
+    void aGroupKeepsItsPermitWhileItRepeatsItsCanvass() {
+        Stepper replica = follower(B, members(3));
+        List<NodeId> order = List.of(A.node(), B.node(), C.node());
+        var claims = new TreeMap<>(Map.of(C.node(), new Claim(Claim.State.ACTIVE, C.incarnation(), LEADER, 0)));
+        replica.step(
+                new Event.HostViewChanged(new HostView(claims, false, HostView.Load.LIGHT, order, true, 60_000, null)));
+
+        assertFalse(asks(endOf(A, replica)), "it has no permit");
+        Canvass canvass = messageIn(replica.step(new Event.ElectionPermitted()).sendNow(), Canvass.class);
+        replica.hear(C, new CanvassReply(canvass.nonce(), false, LEADER, LEADER, 0));
+
+        assertEquals(ElectionNeed.RUNNING, replica.replica.electionNeed(false));
     }
 
     @Test

@@ -38,7 +38,7 @@ class EndedPeerTest {
     }
 
     @Test
-    void falseReportsDeposeNoLeaderThatAMajorityReaches() {
+    void reportsOfABrokenLinkDeposeNoLeaderThatAMajorityReaches() {
         Ballot ballot = leaderOf(leader);
         NodeId cutOff = followers.get(0).self.node();
         cluster.lost = sent -> sent.to().equals(cutOff) && sent.frame().sender().equals(leader.self);

@@ -69,7 +69,7 @@ final class CongestionDetector {
     /**
      * Returns whether a period of congestion begins with this pong.
      *
-     * @param stalls for how long the two processes were stalled meanwhile
+     * @param stalls by how much stalls of the two processes can have delayed the round trip
      */
     boolean onPong(Duration stalls, long nowNanos) {
         if (!awaitsPong) {

@@ -61,7 +61,7 @@ public sealed interface ControlFrame {
     /**
      * The answer to a {@link Ping}.
      *
-     * @param stalledMillis for how long the sender's process was {@linkplain LoopStalls stalled} since its last pong.
+     * @param stalledMillis by how much a {@linkplain LoopStalls stall} of the sender can have delayed this pong.
      *     Releases before 0.6.0 report 0
      */
     record Pong(int stalledMillis) implements ControlFrame {

@@ -89,9 +89,6 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private @Nullable Future<?> helloTimeout;
     private @Nullable Future<?> receiptTimer;
 
-    /** The stalls of the event loop as of the last pong, or -1 before the first one. */
-    private long reportedStallNanos = -1;
-
     /** Length of the current frame, or 0 until its header is complete. */
     private int frameLength;
 
@@ -295,9 +292,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     }
 
     private byte[] nextPong(ChannelHandlerContext ctx) {
-        long totalNanos = local.stalledNanos(ctx.executor());
-        long millis = reportedStallNanos < 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(totalNanos - reportedStallNanos);
-        reportedStallNanos = totalNanos;
+        long millis = TimeUnit.NANOSECONDS.toMillis(local.stalledNanos(ctx.executor()));
         return millis == 0
                 ? PROMPT_PONG
                 : ControlCodec.encode(new ControlFrame.Pong((int) Math.min(millis, Integer.MAX_VALUE)));

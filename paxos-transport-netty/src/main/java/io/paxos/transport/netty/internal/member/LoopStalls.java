@@ -26,20 +26,26 @@ final class LoopStalls {
     private boolean isRunning;
     private long dueNanos;
     private long usedNanos;
-    private long endedNanos;
+
+    /** How late the last run of the timer was. */
+    private long lastNanos;
 
     LoopStalls(EventExecutor loop) {
         this.loop = loop;
     }
 
-    /** Returns the sum of all stalls so far, which never decreases. It includes one that the timer has not seen yet. */
-    long totalNanos() {
+    /**
+     * Returns by how much a stall can have delayed the input that the caller handles now. Earlier stalls do not count,
+     * because they delay no packet that waits in the network.
+     */
+    long recentNanos() {
         long nowNanos = loop.ticker().nanoTime();
         usedNanos = nowNanos;
         if (!isRunning) {
+            lastNanos = 0;
             schedule(nowNanos);
         }
-        return endedNanos + currentNanos(nowNanos);
+        return lastNanos + currentNanos(nowNanos);
     }
 
     private long currentNanos(long nowNanos) {
@@ -48,7 +54,7 @@ final class LoopStalls {
 
     private void onTimer() {
         long nowNanos = loop.ticker().nanoTime();
-        endedNanos += currentNanos(nowNanos);
+        lastNanos = currentNanos(nowNanos);
         isRunning = false;
         if (nowNanos - usedNanos < UNUSED_NANOS_MAX) {
             schedule(nowNanos);

@@ -106,9 +106,6 @@ public final class OutboundLink implements PeerConnector.Listener {
     private @Nullable CongestionDetector lastDetector;
     private long lastRun;
 
-    /** The stalls of the event loop as of the last ping. Belongs to the event loop. */
-    private long stalledAtPingNanos;
-
     /** 0 unless the open connection joins two hosts that read bundles. Belongs to the event loop. */
     private int bundleBytesMax;
 
@@ -297,7 +294,6 @@ public final class OutboundLink implements PeerConnector.Listener {
         Channel channel = connection.channel();
         if (connection.frameVersion() >= ControlFrame.Ping.FRAME_VERSION_MIN
                 && connection.congestion().startPingIfDue(System.nanoTime())) {
-            stalledAtPingNanos = local.stalledNanos(loop);
             channel.write(Unpooled.wrappedBuffer(PING));
         }
         List<Outgoing> sendable = takeSendable(frames);
@@ -495,8 +491,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     @Override
     public void onPong(ControlFrame.Pong pong) {
         OpenConnection connection = open;
-        Duration stalls =
-                Duration.ofMillis(pong.stalledMillis()).plusNanos(local.stalledNanos(loop) - stalledAtPingNanos);
+        Duration stalls = Duration.ofMillis(pong.stalledMillis()).plusNanos(local.stalledNanos(loop));
         if (connection != null && connection.congestion().onPong(stalls, System.nanoTime())) {
             LOG.info("{}: the link to {} is congested; a failover may take longer", local.nodeName(), peer);
         }

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A <em>probe</em> is a TCP connection without any bytes, to the address that has last worked. The port of an ending
  * process may still accept it, and resets it a moment later. So a probe that closes is repeated. A proxy that accepts
- * and closes every probe proves nothing.
+ * and closes every probe proves nothing. With epoll, an immediate reset can look like a refusal. That is harmless,
+ * because this node then has no way to the peer either.
  *
  * <p>The inbound connection must be closed too. Its queued heartbeats would otherwise follow the report, and a firewall
  * that rejects only new connections would look like an end.
@@ -119,7 +120,7 @@ final class PeerEndDetector {
 
         private void onFailure(Throwable failure) {
             if (!(failure instanceof ConnectException) || failure instanceof ConnectTimeoutException) {
-                repeat(); // A reset during the handshake arrives here too.
+                repeat();
             } else if (generation == ofGeneration) {
                 HandshakeInfo process = target.process;
                 LOG.info("{}: {} has ended; {} refuses connections", local.nodeName(), process, target.address);

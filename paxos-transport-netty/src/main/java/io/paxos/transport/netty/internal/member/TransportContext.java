@@ -70,9 +70,9 @@ public record TransportContext(
                 new ConcurrentHashMap<>());
     }
 
-    /** See {@link LoopStalls#totalNanos}. The caller must run on that loop. */
+    /** See {@link LoopStalls#recentNanos}. The caller must run on that loop. */
     long stalledNanos(EventExecutor loop) {
-        return stalls.computeIfAbsent(loop, LoopStalls::new).totalNanos();
+        return stalls.computeIfAbsent(loop, LoopStalls::new).recentNanos();
     }
 
     String nodeName() {

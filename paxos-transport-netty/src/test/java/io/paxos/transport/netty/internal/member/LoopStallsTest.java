@@ -18,7 +18,7 @@ class LoopStallsTest {
     }
 
     private long stalledMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(stalls.totalNanos());
+        return TimeUnit.NANOSECONDS.toMillis(stalls.recentNanos());
     }
 
     private void runTimersAfter(long millis) {
@@ -34,18 +34,21 @@ class LoopStallsTest {
     }
 
     @Test
-    void aStallCountsOnceBeforeAndAfterTheTimerHasSeenIt() {
+    void aStallCountsOnlyUntilTheTimerRunsInTimeAgain() {
         channel.advanceTimeBy(113, TimeUnit.MILLISECONDS);
         assertEquals(100, stalledMillis());
 
         runTimersAfter(0);
-        runTimersAfter(53);
-        assertEquals(140, stalledMillis());
+        assertEquals(100, stalledMillis());
+
+        runTimersAfter(10);
+        assertEquals(0, stalledMillis());
     }
 
     @Test
     void theTimerEndsASecondAfterItsLastUse() {
-        IntStream.range(0, 100).forEach(run -> runTimersAfter(10));
+        IntStream.range(0, 99).forEach(run -> runTimersAfter(10));
+        runTimersAfter(50);
         assertEquals(-1, channel.runScheduledPendingTasks());
 
         runTimersAfter(5_000);
