@@ -4,6 +4,7 @@ package io.paxos.internal.host.link;
 import io.paxos.internal.host.HostSettings;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.Timing;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,6 +25,9 @@ import java.util.function.LongSupplier;
  * <p>An election waits only for other elections, because all other work may need one to end. Groups that seem to lack a
  * quorum have places of their own, so they delay no other group. A wake keeps a processor busy, unlike a start that
  * waits for its peers. So the number of wakes follows the number of processors.
+ *
+ * <p>Elections that keep failing could take all places indefinitely. So work that has waited only for elections for ten
+ * election timeouts gets one place.
  */
 public final class BackgroundBudget {
     private static final int GROWTH_FACTOR_MAX = 16;
@@ -66,6 +70,9 @@ public final class BackgroundBudget {
     /** All work but the elections, by group. */
     private final Map<Integer, Work> places = new HashMap<>();
 
+    /** Since when only elections have kept each kind of work waiting. */
+    private final Map<Work, Long> crowdedOutMillis = new EnumMap<>(Work.class);
+
     private int electionsMax;
 
     public BackgroundBudget(HostSettings.Crowding crowding, Timing timing, LongSupplier clockMillis) {
@@ -86,6 +93,19 @@ public final class BackgroundBudget {
         for (Permit permit : running.values()) {
             taken += places.containsKey(permit.group) ? 0 : 1;
         }
+        int free = freeBeside(taken, work);
+        if (free > 0) {
+            crowdedOutMillis.remove(work);
+        }
+        if (free > 0 || freeBeside(places.size(), work) == 0) {
+            return free;
+        }
+        long nowMillis = clockMillis.getAsLong();
+        long sinceMillis = crowdedOutMillis.computeIfAbsent(work, first -> nowMillis);
+        return nowMillis - sinceMillis >= heldMillisMax && count(work) == 0 ? 1 : 0;
+    }
+
+    private int freeBeside(int taken, Work work) {
         int free =
                 switch (work) {
                     case REQUESTED_START -> 2 * size - taken;

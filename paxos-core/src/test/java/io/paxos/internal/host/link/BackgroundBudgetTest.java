@@ -56,6 +56,21 @@ class BackgroundBudgetTest {
         assertEquals(List.of(3, 1), freeFor(Work.START, Work.TRANSFER));
     }
 
+    /** The elections on two hosts can each need a replica that waits for its start on the other. */
+    @Test
+    void electionsThatKeepFailingLetOneStartPassAfterTenTimeouts() {
+        var budget = new BackgroundBudget(
+                new Crowding(8, 1, Crowding.DEFAULT.waves(), 1, 2), Timing.DEFAULT, () -> nowMillis);
+        budget.request(1, () -> granted.add(1), Rank.ORDINARY);
+        assertFalse(budget.tryBegin(2, Work.START));
+
+        nowMillis = 10 * Timing.DEFAULT.electionTimeoutMaxMillis() - 1;
+        assertFalse(budget.tryBegin(2, Work.START));
+        nowMillis++;
+        assertTrue(budget.tryBegin(2, Work.START));
+        assertFalse(budget.tryBegin(3, Work.START));
+    }
+
     @Test
     void onlyAFewReplicasWakeAtOnceAndAsManyMoreForPeers() {
         List.of(1, 2).forEach(group -> assertTrue(permits.tryBegin(group, Work.WAKE)));
