@@ -29,6 +29,12 @@ class EndReportsSimulationTest {
         assertGood("plain", TestRuns.WITNESS, 10);
     }
 
+    /** In this run, n2 learns of its removal between its canvass and the repetition. */
+    @Test
+    void aRemovedVoterDoesNotRepeatItsCanvass() {
+        TestRuns.ofKind("hosts", SimulationOptions.DEFAULT).run(2_264).assertGood();
+    }
+
     @Test
     void hostsElectForAllTheirGroups() {
         assertGood("hosts", TestRuns.HOSTS, 3);

@@ -121,7 +121,7 @@ final class Election {
         if (needsFirstLeader() && followed.ballot().isNone() && peers.view().needsPermit() && isFirstToCanvass()) {
             dueMillis = now; // A new or dormant group has no leader to wait for.
         }
-        if (isCanvassing() && early.isRepetitionDue(now)) {
+        if (isCanvassing() && early.isRepetitionDue(now) && memberships.votesIn(learner.knownChosen() + 1)) {
             askForSupport(out);
         }
         boolean isDue = now >= dueMillis || (early.isOn() && early.isTurn(earlyRank(), now));
