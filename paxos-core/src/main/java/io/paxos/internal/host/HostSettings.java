@@ -45,7 +45,7 @@ public record HostSettings(
             int wakesMax) {
         public static final Crowding DEFAULT = new Crowding(8, 1, new SlotWaves.WaveThresholds(3, 18, 1_000), 64, 4);
 
-        /** Scales the wakes with the processors. A wake mostly waits for its disk and its peers, so each gets four. */
+        /** Scales the wakes with the processors. A wake often waits for its disk or a peer, so four share one. */
         public Crowding forProcessors(int processors) {
             return new Crowding(
                     uncrowdedReplicasMax,

@@ -136,8 +136,10 @@ final class Election {
     }
 
     /**
-     * Forgets the leader if it is this peer, and begins an early election. Its next heartbeat would undo both. Without
-     * a leader, the promise counts: a sleeping replica forgets its leader as soon as the host withdraws that claim.
+     * If this peer is the leader, forgets it and begins an early election. The leader's next heartbeat undoes both.
+     *
+     * <p>If no leader is known, the owner of the promised ballot counts as the leader. A sleeping replica has already
+     * forgotten its leader, because the host withdraws the peer's claim before it passes on the report.
      */
     void onPeerEnded(NodeId peer, EffectsBuilder out) {
         Ballot leader = followed.ballot().isNone() ? acceptor.promised() : followed.ballot();

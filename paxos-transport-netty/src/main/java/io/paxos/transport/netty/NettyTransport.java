@@ -54,6 +54,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -217,7 +218,8 @@ public final class NettyTransport implements Transport, PieceLender {
                                 settings.publicAddress(node),
                                 limits,
                                 settings.sockets(),
-                                tlsFailures));
+                                tlsFailures),
+                new ConcurrentHashMap<>());
     }
 
     void warnIfUnprotected(InetSocketAddress address) {

@@ -170,10 +170,9 @@ final class RecentStarts {
     }
 
     private boolean isOverdue(Trial trial) {
-        long patienceMillis = patienceMillis();
         return trial.hasStarted
-                ? nowMillis - trial.heldSinceMillis > HELD_TIMEOUTS * patienceMillis
-                : nowMillis - trial.beganMillis > STARTING_TIMEOUTS * patienceMillis;
+                ? nowMillis - trial.heldSinceMillis > HELD_TIMEOUTS * patienceMillis()
+                : nowMillis - trial.beganMillis > STARTING_TIMEOUTS * patienceMillis();
     }
 
     // ---- starts ----

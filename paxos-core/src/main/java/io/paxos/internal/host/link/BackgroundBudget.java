@@ -23,11 +23,11 @@ import java.util.function.LongSupplier;
  * </pre>
  *
  * <p>An election waits only for other elections, because all other work may need one to end. Groups that seem to lack a
- * quorum have places of their own, so they delay no other group. A wake keeps a processor busy, unlike a start that
- * waits for its peers. So the number of wakes follows the number of processors.
+ * quorum have places of their own, so they delay no other group. Wakes compete with busy groups for the
+ * processors, so their limit follows the number of processors.
  *
- * <p>Elections that keep failing could take all places indefinitely. So work that has waited only for elections for ten
- * election timeouts gets one place.
+ * <p>Elections that keep failing could take all places indefinitely. If elections alone have blocked other work for ten
+ * election timeouts, that work gets one place.
  */
 public final class BackgroundBudget {
     private static final int GROWTH_FACTOR_MAX = 16;

@@ -10,8 +10,7 @@ import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.guard.UnidentifiedConnections;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param unidentified inbound connections whose sender has not identified itself yet
  * @param warnings logs warnings that other processes can trigger
  * @param tls null in mode {@link TlsMode#OFF}
- * @param stalls the connections of an event loop share one measurement
+ * @param stalls one measurement for each event loop, which its connections share; initially empty
  */
 public record TransportContext(
         HandshakeInfo greeting,
@@ -38,37 +37,7 @@ public record TransportContext(
         PiecePool pieces,
         Sockets sockets,
         @Nullable MemberTls tls,
-        Map<EventExecutor, LoopStalls> stalls) {
-
-    /** Creates the context of a transport that starts. */
-    public TransportContext(
-            HandshakeInfo greeting,
-            Transport.Receiver receiver,
-            TransportLimits limits,
-            PeerDirectory directory,
-            PeerRegistry registry,
-            UnidentifiedConnections unidentified,
-            TransportMetrics metrics,
-            RateLimitedLog warnings,
-            ByteBufAllocator allocator,
-            PiecePool pieces,
-            Sockets sockets,
-            @Nullable MemberTls tls) {
-        this(
-                greeting,
-                receiver,
-                limits,
-                directory,
-                registry,
-                unidentified,
-                metrics,
-                warnings,
-                allocator,
-                pieces,
-                sockets,
-                tls,
-                new ConcurrentHashMap<>());
-    }
+        ConcurrentMap<EventExecutor, LoopStalls> stalls) {
 
     /** See {@link LoopStalls#recentNanos}. The caller must run on that loop. */
     long stalledNanos(EventExecutor loop) {

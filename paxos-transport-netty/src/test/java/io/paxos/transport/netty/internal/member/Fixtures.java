@@ -27,6 +27,7 @@ import io.paxos.transport.netty.internal.guard.UnidentifiedConnections;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -83,7 +84,8 @@ public final class Fixtures {
                 UnpooledByteBufAllocator.DEFAULT,
                 new PiecePool(UnpooledByteBufAllocator.DEFAULT),
                 Sockets.NIO,
-                null);
+                null,
+                new ConcurrentHashMap<>());
     }
 
     public static Frame heartbeat(int from, long boot, long sequence) {
