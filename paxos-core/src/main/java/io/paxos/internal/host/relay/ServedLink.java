@@ -31,6 +31,12 @@ final class ServedLink {
     private static final Objection HANGS =
             Objection.invalid("the state machine's validation of this command does not return");
 
+    /**
+     * Maximum size of the results in one message, unless it has only one. Both hosts need a message in one array, and
+     * a small heap may have free space but no contiguous megabytes.
+     */
+    static final int RESULTS_BYTES_MAX = 256 << 10;
+
     private final long id;
     private final RelayTarget replica;
     private final RelayPorts ports;
@@ -176,19 +182,27 @@ final class ServedLink {
 
         @Override
         public void results(List<SessionResult> results) {
-            if (results.isEmpty()) {
-                return;
-            }
             AnswerLimit limit = replica.answerLimit();
-            List<SessionResult> kept = new ArrayList<>(results.size());
+            List<SessionResult> message = new ArrayList<>();
             long bytes = 0;
             for (SessionResult result : results) {
-                SessionResult each = limit.mustDrop(result.result().length) ? result.withoutBytes() : result;
-                kept.add(each);
-                bytes += each.result().length;
+                if (!message.isEmpty() && bytes + result.result().length > RESULTS_BYTES_MAX) {
+                    send(message, bytes);
+                    message = new ArrayList<>();
+                    bytes = 0;
+                }
+                SessionResult kept = limit.mustDrop(result.result().length) ? result.withoutBytes() : result;
+                message.add(kept);
+                bytes += kept.result().length;
             }
-            answer(new Results(id, session, kept));
-            limit.onPassed(bytes);
+            if (!message.isEmpty()) {
+                send(message, bytes);
+            }
+        }
+
+        private void send(List<SessionResult> results, long bytes) {
+            answer(new Results(id, session, results));
+            replica.answerLimit().onPassed(bytes);
         }
 
         @Override

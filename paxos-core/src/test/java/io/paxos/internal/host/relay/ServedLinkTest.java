@@ -16,6 +16,7 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.session.SessionReceiver;
+import io.paxos.session.SessionResult;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ class ServedLinkTest {
 
     private final List<Long> forwarded = new ArrayList<>();
     private boolean isOutdated;
+    private SessionReceiver attached;
     private final List<RelayMessage> answers = new ArrayList<>();
     private final ServedLink link = new ServedLink(1, new Replica(), runningAtOnce(), answers::add);
 
@@ -96,6 +98,26 @@ class ServedLinkTest {
         assertEquals(List.of(2L), forwarded);
     }
 
+    @Test
+    void manyLargeResultsTravelInSeveralMessages() {
+        int half = ServedLink.RESULTS_BYTES_MAX / 2;
+        List<SessionResult> results =
+                List.of(result(1, half), result(2, half), result(3, 1), result(4, 4 * half), result(5, 1));
+        link.attach(SESSION);
+
+        attached.results(results);
+
+        assertEquals(
+                List.of(results.subList(0, 2), results.subList(2, 3), results.subList(3, 4), results.subList(4, 5)),
+                answers.stream()
+                        .map(answer -> ((RelayMessage.Results) answer).results())
+                        .toList());
+    }
+
+    private static SessionResult result(long sequence, int bytes) {
+        return new SessionResult(sequence, SessionResult.Status.APPLIED, Position.FIRST, new byte[bytes]);
+    }
+
     private static Command invalidDelivery() {
         var message =
                 new Envelope(Position.FIRST, Envelope.Type.COMMAND, new Envelope.Target(0), new byte[] {INVALID}, null);
@@ -156,7 +178,9 @@ class ServedLinkTest {
         }
 
         @Override
-        public void attach(SessionId session, SessionReceiver receiver) {}
+        public void attach(SessionId session, SessionReceiver receiver) {
+            attached = receiver;
+        }
 
         @Override
         public void detach(SessionId session, SessionReceiver receiver) {}
