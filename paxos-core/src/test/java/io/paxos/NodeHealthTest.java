@@ -79,7 +79,7 @@ class NodeHealthTest {
                 0,
                 0,
                 Map.of(),
-                new ClusterView(null, null, List.of(), null, List.of(), List.of()),
+                new ClusterView(null, null, List.of(), null, List.of(), List.of(), null),
                 false,
                 0,
                 0,

@@ -88,7 +88,7 @@ public final class MemberHealth {
     /**
      * Whether a leader may propose values in new slots. False while too many writes wait for its disk. The followers
      * can form a quorum without that disk, so nothing else would limit the queue of writes. Also false while
-     * the leader rests, so that a future voter can catch up.
+     * the leader delays the writes, so that a future voter can catch up.
      */
     public boolean mayOpenSlots() {
         return keepsUp;

@@ -16,6 +16,7 @@ import io.paxos.internal.node.driver.ServiceState;
 import io.paxos.internal.node.driver.member.ClusterView;
 import io.paxos.internal.node.driver.member.MemberReleases;
 import io.paxos.internal.node.driver.member.MembersView;
+import io.paxos.internal.node.driver.member.SlowJoin;
 import io.paxos.internal.node.driver.state.SnapshotStatus;
 import io.paxos.internal.node.driver.state.StateDifference;
 import io.paxos.internal.protocol.PlanMismatch;
@@ -99,6 +100,10 @@ public final class HealthReasons {
             reasons.add(ProblemCode.CHANGE_PENDING.problem("the change to membership version "
                     + members.history().current().version() + " is not complete: keep "
                     + members.history().voterNodes() + " running"));
+        }
+        SlowJoin slowJoin = driver.cluster().slowJoin();
+        if (slowJoin != null) {
+            reasons.add(ProblemCode.CHANGE_PENDING.problem(slowJoin.describe()));
         }
         if (driver.ready() && status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE) {
             reasons.add(ProblemCode.VOTE_LOST.problem("has no vote, so the cluster tolerates fewer failures: run `"

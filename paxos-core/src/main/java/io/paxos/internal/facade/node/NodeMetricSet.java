@@ -17,6 +17,7 @@ import io.paxos.NodeStatus;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.facade.node.ScopedMetric.Scope;
 import io.paxos.internal.node.driver.DropReason;
+import io.paxos.internal.node.driver.member.SlowJoin;
 import io.paxos.internal.node.driver.read.LogStatus;
 import io.paxos.internal.node.figures.FigureValues;
 import io.paxos.internal.node.runtime.NodeRuntime;
@@ -288,6 +289,8 @@ public final class NodeMetricSet {
         List<ScopedMetric> metrics = new ArrayList<>();
         metrics.add(gauge("paxos.membership.version", "Version of the membership", () -> membership()
                 .version()));
+        metrics.add(seconds(
+                "paxos.join.delay", "Delay that the leader adds to writes for a new voter", this::joinDelayMillis));
         for (NodeId id : members) {
             metrics.add(memberGauge(
                             "paxos.member.reachable",
@@ -331,6 +334,11 @@ public final class NodeMetricSet {
                     () -> node.configuration().transport().counterValues().getOrDefault(name, 0L)));
         }
         return metrics;
+    }
+
+    private double joinDelayMillis() {
+        SlowJoin join = api().driverStatusOf(status()).cluster().slowJoin();
+        return join == null ? 0 : join.delayMillis();
     }
 
     private boolean isLeader() {

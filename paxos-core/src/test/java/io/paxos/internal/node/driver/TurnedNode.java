@@ -27,6 +27,8 @@ import io.paxos.internal.protocol.Notice;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
 import io.paxos.model.DurableState;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
@@ -229,15 +231,24 @@ public final class TurnedNode implements IdealLinkPorts {
         while (takesSnapshots && !snapshotsStuck && !held().snapshotTasks.isEmpty()) {
             workers.snapshots().run(held.snapshotTasks.remove(0), held.applyTasks::add);
         }
-        while (!applyStuck
-                && nowMillis >= appliesUntilMillis
-                && !held().applyTasks.isEmpty()) {
+        while (!applyStuck && !held().applyTasks.isEmpty() && isApplyDue()) {
             List<ApplyTask> tasks =
                     applyMillis > 0 ? List.of(held.applyTasks.remove(0)) : HeldWork.takeAll(held.applyTasks);
-            int earlierEntries = entries.size();
             run(() -> workers.applier().run(tasks, () -> false));
-            appliesUntilMillis = nowMillis + applyMillis * (entries.size() - earlierEntries);
+            appliesUntilMillis = 0;
         }
+    }
+
+    /** Begins the first task, and returns whether its virtual time is over. */
+    private boolean isApplyDue() {
+        if (appliesUntilMillis == 0 && held.applyTasks.get(0) instanceof ApplyTask.Slots slots) {
+            long commands = slots.chosen().stream()
+                    .flatMap(slot -> Batch.decode(slot.value()).commands().stream())
+                    .filter(command -> command.kind() == Command.Kind.COMMAND)
+                    .count();
+            appliesUntilMillis = nowMillis + applyMillis * commands;
+        }
+        return nowMillis >= appliesUntilMillis;
     }
 
     private static void run(ThrowingRunnable<IOException> task) {

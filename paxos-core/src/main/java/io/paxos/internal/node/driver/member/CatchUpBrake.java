@@ -4,26 +4,26 @@ package io.paxos.internal.node.driver.member;
 import io.paxos.internal.node.driver.state.SlotSizes;
 import io.paxos.internal.node.driver.state.SlotSizes.LogEnd;
 import io.paxos.internal.protocol.Timing;
+import java.util.function.BooleanSupplier;
 
 /**
- * Slows a leader, so that one future voter can catch up. Under a saturating load, that node applies slots hardly faster
- * than they are chosen. It would never get its vote, and an overloaded cluster could not use a new host.
+ * Delays a leader's writes a little, so that one future voter can catch up. Under a saturating load, that node applies
+ * slots hardly faster than they are chosen. It would never get its vote, and an overloaded cluster could not use a new
+ * host.
  * <pre>
- *   RELEASED ── the node applies slots, but does not gain on the leader for a period ──▶ ENGAGED
- *      ▲                                                                                   │
- *      └────── it does not gain after the last halving, or hangs: the period doubles ──────┘
+ *   RELEASED ── for a period, the leader's state machine is saturated, and the node does not gain ──▶ ENGAGED
+ *      ▲                                                                                                │
+ *      └────────────── the node still does not gain, or hangs: the period doubles ──────────────────────┘
  * </pre>
  *
- * <p>An engaged brake lets the leader open slots for one heartbeat interval. When its state machine has applied them,
- * the leader rests for as long as both steps took. That halves the load, whatever a command costs. A rest ends early
- * after one period, or when the node has caught up. So a stall of the leader is not followed by an equally long rest.
+ * <p>An engaged brake works in <em>cycles</em>. Each begins with slots for all waiting commands, and the later commands
+ * wait for the next cycle. So the brake limits no rate. It only slows the clients that wait for their answers, and a
+ * load that arrives at a fixed rate passes unchanged.
  *
- * <p>Half the load can still be too much, for example if other groups saturate the node's host. So each period
- * without a gain halves the load again, down to an eighth. A far slower node gets only the first halving.
- * If the clients queue seconds of work, the limit of a rest weakens the brake. Longer rests would cause timeouts.
+ * <p>A cycle lasts twice as long as the state machine works in it. But it never exceeds twice the latency that the
+ * writes had without the brake, so a write takes at most three times as long. A node that needs more relief must wait.
  *
- * <p>The gain is measured in bytes, because rests make the slots fewer and larger. After the third halving, any gain
- * keeps the brake engaged.
+ * <p>The gain is measured in bytes, because cycles make the slots fewer and larger.
  *
  * <p>The brake ignores the node's first snapshot transfer, because even a fast node falls behind during it. Later
  * transfers count, because they show that the node cannot follow the log.
@@ -31,6 +31,12 @@ import io.paxos.internal.protocol.Timing;
  * <p>Used only by the driver's thread.
  */
 final class CatchUpBrake {
+    /** A cycle exceeds the earlier latency by at most this time. */
+    static final long IDLE_MILLIS_MAX = 500;
+
+    /** With a higher latency, the brake stays released, because the delayed writes would come near their timeouts. */
+    static final long LATENCY_MILLIS_MAX = 3_000;
+
     /** The shortest period, in election timeouts. A period ends with a report that shows progress. */
     static final int PERIOD_TIMEOUTS = 10;
 
@@ -39,15 +45,10 @@ final class CatchUpBrake {
 
     private static final int DOUBLINGS_MAX = 8;
 
-    private static final int HALVINGS_MAX = 3;
-
-    /** A node is far slower if the leader chooses more than this many bytes for each one that the node applies. */
-    private static final int SLOWNESS_MAX = 4;
-
-    /** The node gains if its lag shrinks by more than this fraction of the bytes that it has applied. */
+    /** A released brake stays so if the lag shrinks by more than this fraction of the bytes that the node applies. */
     private static final double GAIN_MIN = 0.25;
 
-    /** After the third halving, a period has at least this many slots. One large slot could otherwise hide a gain. */
+    /** A period of an engaged brake has at least this many slots. One large slot could otherwise hide a gain. */
     private static final int VERDICT_SLOTS_MIN = 16;
 
     private record Position(long applied, LogEnd chosen, long atMillis) {}
@@ -59,7 +60,7 @@ final class CatchUpBrake {
     }
 
     private final long periodMillis;
-    private final long openMillis;
+    private final ApplyLoad load;
 
     private Position periodStart;
     private SlotSizes sizes;
@@ -68,18 +69,18 @@ final class CatchUpBrake {
     private long progressMillis;
     private int doublings;
 
-    /** How often the load is halved; 0 while the brake is released. */
-    private int halvings;
+    /** The longest cycle; 0 while the brake is released. */
+    private long cycleMillisMax;
 
-    /** Measured only while the brake is released, because the leader then has its full speed. */
-    private boolean isFarSlower;
-
-    private long openedMillis;
+    private long cycleBeganMillis;
     private long busyUntilMillis;
+
+    /** Whether commands from the beginning of the cycle may still wait for their slots. */
+    private boolean isOpen;
 
     CatchUpBrake(Timing timing, long applied, LogEnd chosen, long nowMillis) {
         this.periodMillis = PERIOD_TIMEOUTS * timing.electionTimeoutMaxMillis();
-        this.openMillis = timing.heartbeatMillis();
+        this.load = new ApplyLoad(chosen.slot(), nowMillis);
         this.periodStart = new Position(applied, chosen, nowMillis);
         this.sizes = new SlotSizes(applied, chosen);
         this.lastApplied = applied;
@@ -100,14 +101,12 @@ final class CatchUpBrake {
         if (hasProgress) {
             progressMillis = nowMillis;
         }
-        if (isEngaged() && !isLagging) {
-            open(nowMillis);
-        }
         var position = new Position(applied, chosen, nowMillis);
         if (hasProgress && firstTransfer == FirstTransfer.IN_PROGRESS) {
             firstTransfer = FirstTransfer.APPLIED;
             periodStart = position;
             sizes = new SlotSizes(applied, chosen);
+            load.reset();
         }
         long currentPeriodMillis = isEngaged() ? periodMillis : periodMillis << doublings;
         if (hasProgress && nowMillis - periodStart.atMillis >= currentPeriodMillis) {
@@ -118,63 +117,68 @@ final class CatchUpBrake {
     private void endPeriod(Position end, boolean isLagging) {
         long chosenSlots = end.chosen.slot() - periodStart.chosen.slot();
         long appliedSlots = end.applied - periodStart.applied;
-        boolean isLastChance = isLagging && halvings == HALVINGS_MAX;
-        if (isLastChance && Math.max(chosenSlots, appliedSlots) < VERDICT_SLOTS_MIN) {
+        if (isEngaged() && isLagging && Math.max(chosenSlots, appliedSlots) < VERDICT_SLOTS_MIN) {
             return;
         }
         sizes.add(end.chosen);
         double appliedBytes = sizes.takeBytesUpTo(end.applied);
-        long chosenBytes = end.chosen.bytes() - periodStart.chosen.bytes();
+        double gainedBytes = appliedBytes - (double) (end.chosen.bytes() - periodStart.chosen.bytes());
         periodStart = end;
-        if (appliedBytes - chosenBytes > (isLastChance ? 0 : GAIN_MIN * appliedBytes)) {
-            return;
-        }
-        if (!isEngaged()) {
-            isFarSlower = chosenBytes > SLOWNESS_MAX * appliedBytes;
-        }
-        if (isLagging && halvings < (isFarSlower ? 1 : HALVINGS_MAX)) {
-            if (!isEngaged()) { // A further halving must not end the current rest.
-                open(end.atMillis);
-            }
-            halvings++;
-        } else if (isEngaged()) {
+        if (isEngaged() && gainedBytes <= 0) {
             giveUp();
+        } else if (!isEngaged() && isLagging && gainedBytes <= GAIN_MIN * appliedBytes && canHelp()) {
+            cycleMillisMax = load.latencyMillis() + Math.min(load.latencyMillis(), IDLE_MILLIS_MAX);
+            beginCycle(end.atMillis);
         }
+        load.reset();
+    }
+
+    private boolean canHelp() {
+        return load.isSaturated() && load.latencyMillis() <= LATENCY_MILLIS_MAX;
     }
 
     /**
-     * Returns whether the leader must open no slots now.
+     * Returns whether the leader must open no slots now. Call it in each iteration.
      *
-     * @param isApplying whether the leader's own state machine has work
+     * @param applied the leader's own applied slot
+     * @param hasWaitingCommands whether commands wait for a slot
      */
-    boolean holdsSlots(boolean isApplying, long nowMillis) {
+    boolean holdsSlots(long applied, long knownChosen, BooleanSupplier hasWaitingCommands, long nowMillis) {
+        if (load.observe(applied, knownChosen, nowMillis)) {
+            busyUntilMillis = nowMillis;
+        }
         if (isEngaged() && nowMillis - progressMillis >= HANGING_PERIODS * periodMillis) {
             giveUp();
         }
         if (!isEngaged()) {
             return false;
         }
-        long busyMillis = busyUntilMillis - openedMillis;
-        long restMillis = Math.min((busyMillis << halvings) - busyMillis, periodMillis);
-        if (isApplying) {
-            busyUntilMillis = Math.max(busyUntilMillis, nowMillis);
-        } else if (nowMillis - busyUntilMillis >= restMillis) {
-            open(nowMillis);
+        if (nowMillis - cycleBeganMillis >= Math.min(2 * (busyUntilMillis - cycleBeganMillis), cycleMillisMax)) {
+            beginCycle(nowMillis);
+        } else if (isOpen) {
+            isOpen = hasWaitingCommands.getAsBoolean();
         }
-        return nowMillis - openedMillis >= openMillis;
+        return !isOpen;
     }
 
     boolean isEngaged() {
-        return halvings > 0;
+        return cycleMillisMax > 0;
     }
 
-    private void open(long nowMillis) {
-        openedMillis = nowMillis;
-        busyUntilMillis = nowMillis + openMillis;
+    /** Returns how long the brake can hold a write, or 0. */
+    long delayMillis() {
+        return cycleMillisMax;
+    }
+
+    private void beginCycle(long nowMillis) {
+        cycleBeganMillis = nowMillis;
+        busyUntilMillis = nowMillis;
+        isOpen = true;
     }
 
     private void giveUp() {
-        halvings = 0;
+        cycleMillisMax = 0;
         doublings = Math.min(DOUBLINGS_MAX, doublings + 1);
+        load.reset();
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the members' addresses and progress; null in the same case as {@code membership}
  * @param slowPeers the peers whose link has had a backlog for an election timeout
  * @param rivals the known nodes of other clusters with the same name; this node refuses commands while it knows any
+ * @param slowJoin on the leader, the future voter that does not catch up by itself; otherwise null
  */
 public record ClusterView(
         @Nullable Membership membership,
@@ -23,7 +24,8 @@ public record ClusterView(
         List<NodeId> replacedVoters,
         @Nullable MembersView members,
         List<NodeId> slowPeers,
-        List<NodeId> rivals) {
+        List<NodeId> rivals,
+        @Nullable SlowJoin slowJoin) {
 
     /** Explains why the rivals make this node refuse commands. The advice names the given operator command. */
     public String rivalReason(String command) {

@@ -2,6 +2,7 @@
 package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Message.DurableProgress;
@@ -9,6 +10,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The core knows only what members store. So this class lowers the progress of such a node to its applied slot,
  * and the core waits for it. The measure is the leader's own state machine, because a load can make all of them lag.
  *
- * <p>While a requested change waits for such a node, a {@link CatchUpBrake} may slow the leader.
+ * <p>While a requested change waits for such a node, a {@link CatchUpBrake} may delay the writes a little.
  *
  * <p>Used only by the driver's thread.
  */
@@ -31,12 +33,13 @@ final class FutureVoters {
 
     private record Request(Membership next, long atMillis) {}
 
-    private record Awaited(MemberId member, CatchUpBrake brake) {}
+    private record Awaited(MemberId member, CatchUpBrake brake, LagTrend trend) {}
 
     private final MemberStates states;
     private final ApplyFeed feed;
     private final PauseAwareClock clock;
     private final Timing timing;
+    private final BooleanSupplier hasWaitingCommands;
 
     /** This node's applied slot at each recent report, by time. */
     private final TreeMap<Long, Long> ownAppliedByTime = new TreeMap<>();
@@ -44,12 +47,14 @@ final class FutureVoters {
     private @Nullable Request request;
     private @Nullable Awaited awaited;
     private long awaitedUntilMillis;
+    private @Nullable SlowJoin slowJoin;
 
-    FutureVoters(MemberStates states, ApplyFeed feed, PauseAwareClock clock, Timing timing) {
+    FutureVoters(MemberStates states, DriverParts parts) {
         this.states = states;
-        this.feed = feed;
-        this.clock = clock;
-        this.timing = timing;
+        this.feed = parts.feed;
+        this.clock = parts.clock;
+        this.timing = parts.options.timing();
+        this.hasWaitingCommands = () -> parts.replica.status().pendingBytes() > 0;
     }
 
     /** Records that a caller on any node has requested this membership. */
@@ -87,7 +92,7 @@ final class FutureVoters {
         long nowMillis = clock.iterationMillis();
         if (awaited == null && isLagging) {
             var brake = new CatchUpBrake(timing, applied, feed.logEnd(), nowMillis);
-            awaited = new Awaited(member, brake);
+            awaited = new Awaited(member, brake, new LagTrend());
         }
         if (awaited == null || !awaited.member.equals(member)) {
             return;
@@ -95,8 +100,15 @@ final class FutureVoters {
         awaitedUntilMillis = request.atMillis + REQUEST_TIMEOUTS * timing.electionTimeoutMaxMillis();
         if (progress.snapshotBytes() > 0) {
             awaited.brake.onFetching(applied);
+            awaited.trend.reset(); // Even a fast node falls behind during a transfer.
         }
         awaited.brake.onReport(applied, feed.logEnd(), isLagging, nowMillis);
+        long lag = Math.max(0, feed.knownChosen() - applied);
+        String verdict =
+                awaited.trend.describe(new LagTrend.LagSample(member.node(), lag, feed.knownChosen(), nowMillis));
+        slowJoin = verdict.isEmpty() && !awaited.brake.isEngaged()
+                ? null
+                : new SlowJoin(member.node(), lag, verdict, awaited.brake.delayMillis());
         if (!isLagging && !awaited.brake.isEngaged()) {
             awaited = null;
         }
@@ -111,7 +123,14 @@ final class FutureVoters {
         if (!isLeading || nowMillis >= awaitedUntilMillis) {
             awaited = null;
         }
-        return awaited != null && awaited.brake.holdsSlots(feed.applied() < feed.knownChosen(), nowMillis);
+        return awaited != null
+                && awaited.brake.holdsSlots(feed.applied(), feed.knownChosen(), hasWaitingCommands, nowMillis);
+    }
+
+    /** Returns the state of the awaited node, or null if it catches up by itself. */
+    @Nullable
+    SlowJoin slowJoin() {
+        return awaited == null ? null : slowJoin;
     }
 
     /** Whether {@link #holdsSlots} must be called at each tick. */

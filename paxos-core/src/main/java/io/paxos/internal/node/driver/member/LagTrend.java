@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Compares the rate at which a future voter applies slots with the rate at which the log grows. */
 public final class LagTrend {
 
-    /** The rates are measured over this time. The {@link CatchUpBrake} has then had its first effect. */
+    /** The rates are measured over this time. */
     static final long PERIOD_MILLIS = 10_000;
 
     /** A node's {@code lag} is the number of slots up to {@code knownChosen} that it has not applied. */

@@ -107,7 +107,7 @@ public final class MemberDuties {
         this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
         this.fetchingMembers = new FetchingMembers(timing.electionTimeoutMaxMillis());
         this.preference = new LeaderPreference(parts.self.node(), parts.options.preferredLeaders(), timing);
-        this.futureVoters = new FutureVoters(memberStates, feed, clock, timing);
+        this.futureVoters = new FutureVoters(memberStates, parts);
         this.changes = new PendingChanges(parts, members, futureVoters, timing);
         this.applyLag = new ApplyLag(timing);
         this.service = new ServiceJudge(parts, rivals, settings, () -> removed, snapshots::floor);
@@ -377,6 +377,7 @@ public final class MemberDuties {
         Membership membership = view == null ? null : view.history().current();
         List<NodeId> replaced =
                 membership == null || leaderMonitor.isKnown() ? List.of() : parts.filter.replacedVoters(membership);
-        return new ClusterView(membership, refusingMembership, replaced, view, slowPeers, rivals.known());
+        return new ClusterView(
+                membership, refusingMembership, replaced, view, slowPeers, rivals.known(), futureVoters.slowJoin());
     }
 }

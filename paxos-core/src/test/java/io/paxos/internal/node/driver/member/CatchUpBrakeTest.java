@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,76 +13,112 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CatchUpBrakeTest {
     private static final long PERIOD_MILLIS = CatchUpBrake.PERIOD_TIMEOUTS * Timing.DEFAULT.electionTimeoutMaxMillis();
+    private static final int SLOT_BYTES = 100;
 
     private LogEnd chosen = new LogEnd(1_000, 0);
     private final CatchUpBrake brake = new CatchUpBrake(Timing.DEFAULT, 0, chosen, 0);
     private long applied;
     private long nowMillis;
 
-    private void endPeriod(int slowness, boolean isLagging) {
-        report(20, 20 * slowness, 100, isLagging);
-    }
-
-    private void report(int appliedSlots, int chosenSlots, long bytesPerSlot, boolean isLagging) {
-        applied += appliedSlots;
-        chosen = new LogEnd(chosen.slot() + chosenSlots, chosen.bytes() + chosenSlots * bytesPerSlot);
-        nowMillis += PERIOD_MILLIS;
-        brake.onReport(applied, chosen, isLagging, nowMillis);
-    }
-
-    private void halveThreeTimes() {
-        for (int i = 0; i < 3; i++) {
-            endPeriod(1, true);
+    /** The leader chooses one slot per interval for a period, and its state machine needs this long for each. */
+    private void runLeader(long intervalMillis, long applyMillis) {
+        for (long end = nowMillis + PERIOD_MILLIS; nowMillis < end; nowMillis += intervalMillis) {
+            chosen = new LogEnd(chosen.slot() + 1, chosen.bytes() + SLOT_BYTES);
+            var unusedAtChoice = holds(true, false, 0);
+            var unusedAtResult = holds(false, false, applyMillis);
         }
     }
 
+    private void engage(long applyMillis) {
+        runLeader(applyMillis, applyMillis);
+        reportApplied(1);
+    }
+
+    private void reportApplied(long slots) {
+        applied += slots;
+        brake.onReport(applied, chosen, true, nowMillis);
+    }
+
+    private void endPeriod(int appliedSlots, int chosenSlots, long bytesPerSlot) {
+        chosen = new LogEnd(chosen.slot() + chosenSlots, chosen.bytes() + chosenSlots * bytesPerSlot);
+        nowMillis += PERIOD_MILLIS;
+        reportApplied(appliedSlots);
+    }
+
+    private boolean holds(boolean isApplying, boolean hasWaitingCommands, long afterMillis) {
+        long ownApplied = chosen.slot() - (isApplying ? 1 : 0);
+        return brake.holdsSlots(ownApplied, chosen.slot(), () -> hasWaitingCommands, nowMillis + afterMillis);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"74, false", "76, true"})
+    void onlyASaturatedLeaderBrakes(long busyPercent, boolean isEngaged) {
+        runLeader(100, busyPercent);
+        reportApplied(1);
+        assertEquals(isEngaged, brake.isEngaged());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 40", "500, 1000", "1500, 2000"})
+    void cycleIsBoundedByTheEarlierLatency(long latencyMillis, long delayMillis) {
+        engage(latencyMillis);
+
+        assertEquals(delayMillis, brake.delayMillis());
+        assertTrue(holds(true, false, 1));
+        assertTrue(holds(true, true, delayMillis - 1));
+        assertFalse(holds(true, true, delayMillis));
+    }
+
     @Test
-    void furtherHalvingDoesNotEndARest() {
-        endPeriod(1, true);
-        assertTrue(brake.holdsSlots(true, nowMillis + PERIOD_MILLIS - 1));
-        endPeriod(1, true);
-        assertTrue(brake.holdsSlots(false, nowMillis));
+    void writesThatAlreadyTakeSecondsAreNotDelayed() {
+        engage(CatchUpBrake.LATENCY_MILLIS_MAX + 1);
+
+        assertFalse(brake.isEngaged());
+    }
+
+    @Test
+    void cycleWithLittleWorkEndsEarly() {
+        engage(500);
+
+        assertTrue(holds(true, false, 1));
+        assertTrue(holds(false, true, 10));
+        assertTrue(holds(false, true, 19));
+        assertFalse(holds(false, true, 20));
+    }
+
+    @Test
+    void cycleGivesSlotsToAllWaitingCommands() {
+        engage(500);
+
+        assertFalse(holds(true, true, 1));
+        assertFalse(holds(true, true, 100));
+        assertTrue(holds(true, false, 101));
     }
 
     @Test
     void fewerButLargerSlotsAreNoGain() {
-        halveThreeTimes();
-        report(20, 2, 1_000, true);
+        engage(20);
+        endPeriod(20, 2, 10 * SLOT_BYTES);
+
         assertFalse(brake.isEngaged());
+        assertEquals(0, brake.delayMillis());
     }
 
     @Test
-    void anyGainSufficesAfterTheThirdHalving() {
-        halveThreeTimes();
-        report(20, 19, 100, true);
+    void anyGainKeepsTheBrakeEngaged() {
+        engage(20);
+        endPeriod(20, 19, SLOT_BYTES);
+
         assertTrue(brake.isEngaged());
     }
 
     @Test
-    void lastPeriodWaitsForSixteenSlotsWhileTheNodeMakesProgress() {
-        halveThreeTimes();
+    void engagedPeriodWaitsForSixteenSlotsWhileTheNodeMakesProgress() {
+        engage(20);
         for (int i = 0; i < 16; i++) {
-            assertTrue(brake.holdsSlots(true, nowMillis));
-            report(1, 1, 100, true);
-        }
-        assertFalse(brake.isEngaged());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"4, 3", "5, 1"})
-    void slownessLimitsTheHalvings(int slowness, int halvings) {
-        for (int i = 0; i < halvings; i++) {
-            endPeriod(slowness, true);
             assertTrue(brake.isEngaged());
+            endPeriod(1, 1, SLOT_BYTES);
         }
-        endPeriod(slowness, true);
-        assertFalse(brake.isEngaged());
-    }
-
-    @Test
-    void nodeThatHasCaughtUpReleasesTheBrake() {
-        endPeriod(1, true);
-        endPeriod(1, false);
         assertFalse(brake.isEngaged());
     }
 }

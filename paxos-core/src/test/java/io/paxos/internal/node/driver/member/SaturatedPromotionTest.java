@@ -3,6 +3,7 @@ package io.paxos.internal.node.driver.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.node.client.CommandOutcome;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lagging learner gets its vote although the clients keep every state machine busy. */
 @Tag("slow")
@@ -35,8 +37,13 @@ class SaturatedPromotionTest {
             3, DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000), 16);
     private final TurnedNode leader = cluster.settle();
     private final TurnedNode learner = cluster.join(4);
-    private final List<List<CommandOutcome>> inFlight = new ArrayList<>();
+    private final List<Write> inFlight = new ArrayList<>();
     private int inFlightMax = 8;
+    private long intervalMillis = TurnedCluster.TICK_MILLIS;
+    private long lastSentMillis;
+    private long longestWaitMillis;
+
+    private record Write(long sentMillis, List<CommandOutcome> outcomes) {}
 
     @BeforeEach
     void letTheLearnerFallBehind() {
@@ -54,9 +61,13 @@ class SaturatedPromotionTest {
     private double runLoad(long millis) {
         int earlierEntries = leader.entries.size();
         for (long end = cluster.nowMillis + millis; cluster.nowMillis < end; ) {
-            inFlight.removeIf(outcomes -> !outcomes.isEmpty());
-            if (inFlight.size() < inFlightMax) {
-                inFlight.add(leader.submit("x", PATIENCE_MILLIS));
+            inFlight.removeIf(write -> !write.outcomes.isEmpty());
+            if (!inFlight.isEmpty()) {
+                longestWaitMillis = Math.max(longestWaitMillis, cluster.nowMillis - inFlight.get(0).sentMillis);
+            }
+            if (inFlight.size() < inFlightMax && cluster.nowMillis - lastSentMillis >= intervalMillis) {
+                lastSentMillis = cluster.nowMillis;
+                inFlight.add(new Write(cluster.nowMillis, leader.submit("x", PATIENCE_MILLIS)));
             }
             cluster.tick();
         }
@@ -126,32 +137,65 @@ class SaturatedPromotionTest {
         assertTrue(lag <= lagMax, "the new voter is " + lag + " commands behind");
     }
 
-    /** Other groups saturate the learner's host, but not the leader's. */
     @ParameterizedTest
-    @CsvSource({"1, 70", "1, 100", "4, 80", "8, 80", "8, 100", "8, 140"})
-    void learnerThatNeedsLessThanHalfTheLoadGetsItsVote(int commandsInFlight, long learnerApplyMillis) {
+    @CsvSource({"4, 60", "8, 60"})
+    void somewhatSlowerLearnerGetsItsVote(int commandsInFlight, long learnerApplyMillis) {
         inFlightMax = commandsInFlight;
         learner.applyMillis = learnerApplyMillis;
         requestPromotion(leader, PATIENCE_MILLIS);
 
         runUntilPromoted(40);
-
-        var unusedShare = runLoad(TIMEOUT_MILLIS);
-        inFlightMax = 8;
-        assertFullSpeed(PERIOD_MILLIS);
     }
 
     @ParameterizedTest
-    @CsvSource({"60, 60", "90, 60", "30, 100"})
-    void slowerLearnerGetsItsVoteAlthoughClientsQueueSecondsOfWork(int commandsInFlight, long learnerApplyMillis) {
+    @CsvSource({"8, 80", "8, 140", "60, 60", "90, 400"})
+    void noWriteWaitsMuchLongerForASlowLearner(int commandsInFlight, long learnerApplyMillis) {
         inFlightMax = commandsInFlight;
-        learner.applyStuck = true;
-        var unusedShare = runLoad(3 * PERIOD_MILLIS);
-        learner.applyStuck = false;
+        var unusedStart = runLoad(2 * PERIOD_MILLIS);
+        long beforeMillis = longestWaitMillis;
         learner.applyMillis = learnerApplyMillis;
         requestPromotion(leader, PATIENCE_MILLIS);
 
-        runUntilPromoted(40);
+        var unusedShare = runLoad(12 * PERIOD_MILLIS);
+
+        long cycleMillis = beforeMillis + Math.min(beforeMillis, CatchUpBrake.IDLE_MILLIS_MAX);
+        assertTrue(longestWaitMillis <= beforeMillis + cycleMillis, beforeMillis + " ms became " + longestWaitMillis);
+        assertFalse(isPromoted());
+    }
+
+    /** Such clients do not send less when they wait. A limit on the rate would only move the backlog to them. */
+    @ParameterizedTest
+    @ValueSource(ints = {50, 100})
+    void loadWithAFixedRatePassesUnchanged(int intervalMillis) {
+        inFlightMax = Integer.MAX_VALUE;
+        this.intervalMillis = intervalMillis;
+        learner.applyMillis = 3 * APPLY_MILLIS;
+        var unusedBacklog = runLoad(PERIOD_MILLIS);
+        longestWaitMillis = 0;
+        var unusedStart = runLoad(PERIOD_MILLIS);
+        long beforeMillis = longestWaitMillis;
+        requestPromotion(leader, PATIENCE_MILLIS);
+
+        assertEquals((double) APPLY_MILLIS / intervalMillis, runLoad(12 * PERIOD_MILLIS), 0.01);
+        assertTrue(longestWaitMillis <= 3 * beforeMillis, beforeMillis + " ms became " + longestWaitMillis);
+    }
+
+    @Test
+    void leaderReportsTheDelay() {
+        assertNull(slowJoin());
+        engageBrake(PATIENCE_MILLIS);
+
+        assertEquals(2 * 8 * APPLY_MILLIS, (double) slowJoin().delayMillis(), 2 * APPLY_MILLIS);
+        String reason = slowJoin().describe();
+        assertTrue(reason.matches("n4 waits for its vote: it is \\d+ slots behind. Writes take up to .*"), reason);
+
+        runUntilPromoted();
+        var unusedShare = runLoad(TIMEOUT_MILLIS);
+        assertNull(slowJoin());
+    }
+
+    private SlowJoin slowJoin() {
+        return leader.driver.status().cluster().slowJoin();
     }
 
     @Test
@@ -166,9 +210,13 @@ class SaturatedPromotionTest {
 
         var unusedShare = runLoad(12_000);
 
-        String detail = "n4 is 351 slots behind, and cannot keep up: it applies 1.0 slots per second, but needs more"
-                + " than 22.5. Lower the load, or use a faster machine";
+        String detail = "n4 is 262 slots behind, and cannot keep up: it applies 1.0 slots per second, but needs more"
+                + " than 14.3. Lower the load, or use a faster machine";
         assertEquals(List.of(new ChangeOutcome.Open(ChangeOutcome.Reason.NOT_CAUGHT_UP, detail)), outcomes);
+        assertEquals(
+                "n4 waits for its vote: it is 263 slots behind, and cannot keep up: it applies 1.1 slots per second, but"
+                        + " needs more than 14.0. Lower the load, or use a faster machine",
+                slowJoin().describe());
     }
 
     @Test
@@ -258,41 +306,13 @@ class SaturatedPromotionTest {
     }
 
     @Test
-    void leaderDoesNotRestAfterAStallInWhichTheLearnerCaughtUp() {
-        engageBrake(PATIENCE_MILLIS);
-        cluster.nodes.forEach(node -> node.applyStuck = node != learner);
-        var unusedStall = runLoad(2 * PERIOD_MILLIS);
-        cluster.nodes.forEach(node -> node.applyStuck = false);
-        var unusedStart = runLoad(2 * TIMEOUT_MILLIS);
-
-        assertTrue(isPromoted());
-        assertFullSpeed(PERIOD_MILLIS);
-    }
-
-    @Test
-    void restAfterAStallLastsOnePeriodAtMost() {
+    void leaderDoesNotRestAfterAStall() {
         engageBrake(PATIENCE_MILLIS);
         cluster.nodes.forEach(node -> node.applyStuck = true);
         var unusedStall = runLoad(2 * PERIOD_MILLIS);
         cluster.nodes.forEach(node -> node.applyStuck = node == learner);
-        var unusedRest = runLoad(PERIOD_MILLIS + TIMEOUT_MILLIS);
 
         assertEquals(0.5, runLoad(PERIOD_MILLIS), 0.15);
-    }
-
-    @Test
-    void learnerThatBecomesFarTooSlowReleasesTheBrakeAfterThreeHalvings() {
-        inFlightMax = 4;
-        engageBrake(PATIENCE_MILLIS);
-        learner.applyMillis = 20 * APPLY_MILLIS;
-
-        double lowestShare = 1;
-        for (int period = 0; period < 4; period++) {
-            lowestShare = Math.min(lowestShare, runLoad(PERIOD_MILLIS));
-        }
-
-        assertEquals(0.125, lowestShare, 0.06);
-        assertEquals(1, runLoad(30 * PERIOD_MILLIS), 0.1);
     }
 
     @Test
