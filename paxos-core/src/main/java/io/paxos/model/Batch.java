@@ -98,10 +98,18 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
      * @throws CorruptValueException if the bytes are not a valid command
      */
     public static Command decodeCommand(ByteBuffer in) {
+        return decodeCommand(in, SessionId.NONE);
+    }
+
+    /** Consecutive commands usually belong to one session, and then share its id. */
+    private static Command decodeCommand(ByteBuffer in, SessionId previous) {
         try {
             byte code = in.get();
             Command.Kind kind = code == DEFERRABLE_CODE ? Command.Kind.COMMAND : Command.Kind.ofCode(code);
-            SessionId session = new SessionId(in.getLong(), in.getLong());
+            long owner = in.getLong();
+            long tag = in.getLong();
+            SessionId session =
+                    owner == previous.owner() && tag == previous.tag() ? previous : new SessionId(owner, tag);
             long bootOrPredecessor = in.getLong();
             long sequence = in.getLong();
             long acknowledgedBelow = in.getLong();
@@ -162,8 +170,10 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
             return List.of(decodeCommand(in)); // the common case under light load
         }
         Command[] commands = new Command[count];
+        SessionId session = SessionId.NONE;
         for (int i = 0; i < count; i++) {
-            commands[i] = decodeCommand(in);
+            commands[i] = decodeCommand(in, session);
+            session = commands[i].session();
         }
         return List.of(commands);
     }

@@ -35,7 +35,7 @@ class NodeCostTest {
         nodes.close();
     }
 
-    /** The bounds per command: 1.3 times the costs recorded on JDK 17 on 2026-11-21. */
+    /** The bounds per command: about 1.3 times the costs recorded on JDK 17, and more for forces and waits. */
     private record Bounds(Bound leader, Bound followers, Bound leaderForces, Bound followerForces, Bound waits) {
 
         static Bounds of(int commands, double leader, double follower, double forces, double waits) {
@@ -85,12 +85,12 @@ class NodeCostTest {
 
     @Test
     void oneCommandAtATime() {
-        check(1, 200, Bounds.of(1, 9_000, 3_900, 1.1, 14));
+        check(1, 200, Bounds.of(1, 9_000, 3_900, 1.1, 13));
     }
 
     @Test
     void sixteenCommandsAtOnce() {
-        check(16, 50, Bounds.of(16, 1_850, 850, 2.2 / 16, 1.3));
+        check(16, 50, Bounds.of(16, 1_850, 850, 2.2 / 16, 1.0));
     }
 
     @Test

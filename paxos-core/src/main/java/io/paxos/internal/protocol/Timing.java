@@ -11,7 +11,7 @@ import io.paxos.internal.base.AllowedRange;
  * @param electionTimeoutMaxMillis upper bound of the election timeout before backoff; above the lower bound
  * @param retransmitMillis delay before an unanswered message is resent; at least 1
  * @param noticeMillis how long the leader may delay the notice that a slot is chosen (committed), to send it together
- *     with the next proposal; 0 sends the notice at once
+ *     with the next proposal; 0 sends the notice at once. A follower without callers may gather slots for as long
  */
 public record Timing(
         long heartbeatMillis,

@@ -91,6 +91,9 @@ public record CommandValidator(StateMachine machine, MachineKeys keys, NodeRunti
 
     /** Like {@link #check}, for a command whose size is checked. */
     Verdict checkContent(byte[] command) {
+        if (!keys.checksCommands() && releases().admits(runtime.clients().release())) {
+            return Verdict.VALID; // No call can hang, so the command needs no reading of the clock.
+        }
         CallTimer.Calls calls = runtime.tasks().begin(MonitoredTask.VALIDATION);
         try {
             machine.validate(command);

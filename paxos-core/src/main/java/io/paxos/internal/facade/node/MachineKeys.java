@@ -8,6 +8,7 @@ import io.paxos.KeyedStateMachine;
 import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.base.Overrides;
 import io.paxos.internal.base.UncheckedKeys;
 import io.paxos.internal.facade.ReleaseQuery;
 import io.paxos.internal.group.GroupRules;
@@ -34,6 +35,10 @@ public final class MachineKeys {
     /** The group's hash slots at the cluster's founding. Empty for a later group, and for a cluster with one log. */
     private final HashSlotRange atFounding;
 
+    private final boolean isKeyed;
+    private final boolean checksEarly;
+    private final boolean checksCommands;
+
     MachineKeys(CheckedConfiguration configuration, NodeRuntime runtime, GroupRules rules) {
         this.machine = configuration.stateMachine();
         this.runtime = runtime;
@@ -43,6 +48,14 @@ public final class MachineKeys {
         this.atFounding = GroupName.parse(configuration.cluster())
                 .map(name -> KeyRanges.atFounding(name.group(), name.hashSlotGroups()))
                 .orElse(HashSlotRange.EMPTY);
+        this.isKeyed = machine instanceof KeyedStateMachine;
+        this.checksEarly = atFounding.count() > 0 && !(machine instanceof UncheckedKeys);
+        this.checksCommands = isKeyed || Overrides.mayOverride(machine, StateMachine.class, "validate", byte[].class);
+    }
+
+    /** Returns whether the check of a command's keys and content calls any code of the application. */
+    boolean checksCommands() {
+        return checksCommands;
     }
 
     /** Returns the keys, or none if the machine has none or throws. */
@@ -87,8 +100,7 @@ public final class MachineKeys {
      * The log decides about the hash slots that a split has taken, so that their senders learn of it in order.
      */
     void validate(byte[] command) {
-        boolean checksEarly = atFounding.count() > 0 && !(machine instanceof UncheckedKeys);
-        if (machine instanceof KeyedStateMachine && (checksEarly || ranges.range() != null)) {
+        if (isKeyed && (checksEarly || ranges.range() != null)) {
             int hashSlot = hashSlotOf(of(machine, command));
             if (hashSlot >= 0 && atFounding.count() > 0 && !atFounding.contains(hashSlot)) {
                 throw new IllegalArgumentException("the hash slot " + hashSlot

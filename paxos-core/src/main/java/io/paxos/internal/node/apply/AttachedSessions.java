@@ -87,6 +87,10 @@ final class AttachedSessions {
         }
     }
 
+    boolean hasClients() {
+        return !clients.isEmpty();
+    }
+
     private void resetCache() {
         cachedId = own.id;
         cachedSession = own;

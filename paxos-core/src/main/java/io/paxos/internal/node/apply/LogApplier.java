@@ -360,6 +360,10 @@ public final class LogApplier {
         attached.remove(session, receiver);
     }
 
+    public boolean hasAttachedClients() {
+        return attached.hasClients();
+    }
+
     /** Returns the status of a command as of the last applied slot. */
     public ApplyTask.CommandStatus statusOf(SessionId session, long boot, long sequence) {
         return ApplyTask.CommandStatus.lookUp(tables.sessions, session, boot, sequence);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -75,7 +76,7 @@ final class TakeoverPool implements CallbackQueue {
     private boolean loggedNoThread;
 
     // Written with the lock, read without it.
-    private volatile int backlog;
+    private final AtomicInteger backlog = new AtomicInteger();
     private volatile boolean saturated;
 
     /** Creates a pool that passes its tasks to the relay, or runs them itself if the relay is null. */
@@ -124,7 +125,7 @@ final class TakeoverPool implements CallbackQueue {
 
     @Override
     public int backlog() {
-        return backlog;
+        return backlog.get();
     }
 
     @Override
@@ -149,7 +150,7 @@ final class TakeoverPool implements CallbackQueue {
             }
             orphans = List.copyOf(queue);
             queue.clear();
-            backlog = 0;
+            backlog.setRelease(0);
         } finally {
             lock.unlock();
         }
@@ -176,7 +177,7 @@ final class TakeoverPool implements CallbackQueue {
 
     /** Wakes the threads. If tasks wait and no worker is active, starts up to the given number of workers. */
     private void schedule(int workersWanted) {
-        backlog = queue.size();
+        backlog.setRelease(queue.size());
         workerWakeup.signal();
         watchdogWakeup.signal();
         if (queue.isEmpty()) {
@@ -276,10 +277,11 @@ final class TakeoverPool implements CallbackQueue {
 
     private final class PoolWorker implements Runnable {
 
-        /** The worker's thread while it runs a task, otherwise null. */
-        private volatile @Nullable Thread runningOn;
+        // All fields are guarded by the lock.
 
-        // Guarded by the lock.
+        /** The worker's thread while it has a task, otherwise null. */
+        private @Nullable Thread runningOn;
+
         private int checksInTask;
         private boolean markedBlocked;
 
@@ -289,7 +291,6 @@ final class TakeoverPool implements CallbackQueue {
             for (Runnable task = takeTask(); task != null; task = takeTask()) {
                 Thread.interrupted(); // A callback must not inherit the interrupt status of the previous one.
                 runTask(task);
-                runningOn = null;
             }
         }
 
@@ -297,6 +298,7 @@ final class TakeoverPool implements CallbackQueue {
         private @Nullable Runnable takeTask() {
             lock.lock();
             try {
+                runningOn = null;
                 if (markedBlocked) {
                     markedBlocked = false;
                     blockedCount--;
@@ -312,7 +314,7 @@ final class TakeoverPool implements CallbackQueue {
                     saturated = workerCount() > blockedMax;
                     return null;
                 }
-                backlog = queue.size();
+                backlog.setRelease(queue.size());
                 checksInTask = 0;
                 runningOn = Thread.currentThread();
                 return task;

@@ -655,6 +655,11 @@ public final class Driver {
         return leaderMonitor.isSelfLeading();
     }
 
+    /** Whether a caller may wait for the next applied slots. Without a leader, the next one may be this node. */
+    public boolean awaitsResults() {
+        return isLeading() || !leaderMonitor.isKnown() || !session.isEmpty() || !reads.isEmpty();
+    }
+
     /** Returns a number that rises with each leader. It is 0 unless this node leads, and has applied earlier slots. */
     public long fencingToken() {
         long slot = parts.replica.leadershipSlot();

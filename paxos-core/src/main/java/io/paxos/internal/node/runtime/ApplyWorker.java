@@ -40,6 +40,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>No task is missed, because a thread checks the queue again after it releases the lock. If the state machine proves
  * slow, only the apply thread calls it until it is fast again.
+ *
+ * <p>On a follower, usually no caller waits for the results. After a batch, the apply thread then <i>gathers</i> the
+ * next slots for a moment, instead of waking for each one. Any other task ends that wait.
  */
 public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
 
@@ -73,6 +76,15 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
     /** Whether the state machine declares that it is fast. */
     private final boolean appliesQuickly;
 
+    /** How long the apply thread may gather slots; 0 if it never does. */
+    private final long gatherNanos;
+
+    /** Whether a caller has waited for the last queued slots. */
+    private volatile boolean wereSlotsAwaited;
+
+    /** Whether the apply thread will wake by itself, and then take the queued slots. */
+    private volatile boolean isGathering;
+
     /** Whether recent batches were fast. */
     private volatile boolean recentlyFast = true;
 
@@ -91,9 +103,18 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
     /** Null if the results have no bound. Set before the first task. */
     private @Nullable ResultFlow results;
 
-    /** @param appliesQuickly whether borrowed threads may call the state machine */
+    /**
+     * @param appliesQuickly whether borrowed threads may call the state machine
+     * @param gatherMillis how long slots may wait if no caller needs them
+     */
     ApplyWorker(
-            String node, TaskApplier applier, boolean appliesQuickly, StopSignal stop, NodeInstruments instruments) {
+            String node,
+            TaskApplier applier,
+            boolean appliesQuickly,
+            long gatherMillis,
+            StopSignal stop,
+            NodeInstruments instruments) {
+        this.gatherNanos = appliesQuickly ? 0 : TimeUnit.MILLISECONDS.toNanos(gatherMillis);
         this.node = node;
         this.watchers = new Watchers<>(node);
         this.applier = applier;
@@ -160,12 +181,22 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
 
     // ---- the thread that runs the core ------------------------------------------------------------------------------
 
-    /** Queues the output of an iteration. The caller must call {@link #tryApplyHere} afterwards. */
-    void enqueue(List<ApplyTask> newTasks) {
+    /**
+     * Queues the output of an iteration. The caller must call {@link #tryApplyHere} afterwards.
+     *
+     * @param isAwaited whether a caller of this node may wait for one of the slots
+     */
+    void enqueue(List<ApplyTask> newTasks, boolean isAwaited) {
+        wereSlotsAwaited = isAwaited;
         if (appliesQuickly && isSmallBatch(newTasks)) {
             tasks.putAllWithoutWakeup(newTasks);
-        } else {
+        } else if (isAwaited || !isGathering || !isSmallBatch(newTasks)) {
             tasks.putAll(newTasks);
+        } else {
+            tasks.putAllWithoutWakeup(newTasks);
+            if (!isGathering) { // The apply thread may have found the queue empty meanwhile.
+                tasks.wakeConsumer();
+            }
         }
     }
 
@@ -235,14 +266,21 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
     public long runOnce() throws IOException {
         applyLock.lock();
         try {
-            run(tasks.poll(), false);
-            return UNTIL_WOKEN;
+            isGathering = false;
+            List<ApplyTask> batch = tasks.poll();
+            run(batch, false);
+            isGathering = gatherNanos > 0 && !batch.isEmpty() && !hasWaitingCallers();
+            return isGathering ? gatherNanos : UNTIL_WOKEN;
         } catch (Throwable thrown) {
             stop.fail("apply of " + node, thrown); // Stop before unlocking, so that no later slot is applied.
             throw thrown;
         } finally {
             applyLock.unlock();
         }
+    }
+
+    private boolean hasWaitingCallers() {
+        return wereSlotsAwaited || isWatched() || applier.hasReceivers();
     }
 
     /** Waits for a batch on a borrowed thread. Any later thread sees the stop, and applies nothing. */

@@ -205,7 +205,7 @@ final class CoreLoop implements SerialTask {
 
         @Override
         public void queueApplyTasks(List<ApplyTask> tasks) {
-            workers.apply().enqueue(tasks);
+            workers.apply().enqueue(tasks, driver.awaitsResults());
         }
 
         @Override

@@ -42,8 +42,11 @@ public final class JournalWriter implements SerialTask, JournalTasks.Observer {
     /** Bytes that borrowed threads may append before the journal thread must run to preallocate disk space. */
     private static final long RESERVED_BYTES_IN_A_ROW_MAX = 256 << 10;
 
-    /** Longest typical force for which a borrowed thread may block. */
+    /** Longest typical force of a small write for which a borrowed thread may block. */
     public static final long FAST_FORCE_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(500);
+
+    /** A larger write may take longer. Under such a load, the thread's other work waits in queues anyway. */
+    private static final long FORCE_NANOS_PER_BYTE = 20;
 
     private final JournalTasks tasks;
     private final long idleCheckMillis;
@@ -173,13 +176,14 @@ public final class JournalWriter implements SerialTask, JournalTasks.Observer {
     @Override
     public void afterAppend(List<DurableRecord> forced) {
         long nanos = System.nanoTime() - appendStartNanos;
-        latency.record(nanos);
+        long bytes = bytesOf(forced);
+        latency.record(nanos - FORCE_NANOS_PER_BYTE * bytes);
         instruments.volume().onForce(nanos, appendStartNanos + nanos);
         if (!forced.isEmpty() && instruments.observers().isActive()) {
-            instruments.observers().report(TimingObservers.Measurement.FORCED, nanos, bytesOf(forced));
+            instruments.observers().report(TimingObservers.Measurement.FORCED, nanos, bytes);
         }
         if (!forced.isEmpty() && forceEvent != null) {
-            forceEvent.finish(bytesOf(forced));
+            forceEvent.finish(bytes);
         }
     }
 

@@ -61,7 +61,11 @@ record WorkerThreads(
         if (store != null) {
             startup.onStoreOpened(store);
         }
-        var apply = new ApplyWorker(node, tasks.applier(), appliesInline, stop, instruments);
+        // A host's timer is too coarse for so short a wait.
+        long gatherMillis = components.environment().isAlone()
+                ? components.settings().options().timing().noticeMillis()
+                : 0;
+        var apply = new ApplyWorker(node, tasks.applier(), appliesInline, gatherMillis, stop, instruments);
         apply.boundResultsBy(new ResultFlow(callbacks.results(), inbox));
         long idleCheckMillis = components.environment().idleCheckMillis();
         return new WorkerThreads(

@@ -42,7 +42,7 @@ public final class TaskApplier {
     public static final int SLOTS_PER_REPORT = 64;
 
     /** A report also ends with the slot that reaches this total size. */
-    static final int BYTES_PER_REPORT = 128 << 10;
+    static final int BYTES_PER_REPORT = 256 << 10;
 
     /** A report also ends with the slot that reaches this duration. Otherwise a slow node would seem to hang. */
     static final long MILLIS_PER_REPORT = 500;
@@ -167,6 +167,11 @@ public final class TaskApplier {
     /** Sets whether each report wakes the core, because readers of the log wait. Any thread may call this. */
     void setReportsAtOnce(boolean atOnce) {
         reportsAtOnce = atOnce;
+    }
+
+    /** Returns whether readers of the log, or remote clients, follow the slots of this node. */
+    public boolean hasReceivers() {
+        return reportsAtOnce || logApplier.hasAttachedClients();
     }
 
     /**

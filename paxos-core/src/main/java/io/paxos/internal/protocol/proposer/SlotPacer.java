@@ -19,9 +19,9 @@ final class SlotPacer {
 
     /**
      * The size at which a batch ends in the first half of the window. In one large slot, a burst would be sent, forced
-     * and applied in turn. In several slots, these steps overlap.
+     * and applied in turn. In several slots, these steps overlap. Smaller slots would cost more in hand-offs than that gains.
      */
-    static final int PIPELINED_BATCH_BYTES = 128 << 10;
+    static final int PIPELINED_BATCH_BYTES = 256 << 10;
 
     /** A smaller window has too few slots to spread. */
     private static final int WINDOW_SLOTS_MIN = 16;

@@ -9,6 +9,7 @@ import io.paxos.TransactionalStateMachine;
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.base.Overrides;
 import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.simulation.client.AdaptedDiskMachine;
 import io.paxos.model.Entry;
@@ -87,15 +88,7 @@ public final class GuardedMachine {
 
     /** Returns whether the machine overrides {@code validate}. */
     boolean hasValidation() {
-        try {
-            return AdaptedDiskMachine.unwrap(machine)
-                            .getClass()
-                            .getMethod("validate", byte[].class)
-                            .getDeclaringClass()
-                    != StateMachine.class;
-        } catch (NoSuchMethodException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        return Overrides.mayOverride(AdaptedDiskMachine.unwrap(machine), StateMachine.class, "validate", byte[].class);
     }
 
     public byte[] apply(ScriptedCommand command) {

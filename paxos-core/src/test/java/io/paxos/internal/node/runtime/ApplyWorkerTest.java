@@ -41,6 +41,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +66,7 @@ class ApplyWorkerTest {
     private final Machine machine = new Machine();
     private ApplyWorker applyWorker;
     private Thread applyThread;
+    private long gatherMillis;
 
     /** Records the applied commands and the last applying thread, and runs a hook for each command. */
     private static final class Machine implements Application {
@@ -106,6 +108,7 @@ class ApplyWorkerTest {
                 "n1",
                 applier,
                 machine.appliesQuickly(),
+                gatherMillis,
                 stop,
                 new NodeInstruments("n1", clock, 20, new VolumeShare.Usage()));
         applyThread = new Thread(() -> DedicatedThread.run("apply", applyWorker, stop));
@@ -133,8 +136,73 @@ class ApplyWorkerTest {
 
     /** Enqueues tasks as a core iteration does, and then tries to apply them on the calling thread. */
     private void turn(ApplyTask... work) {
-        applyWorker.enqueue(List.of(work));
+        applyWorker.enqueue(List.of(work), true);
         applyWorker.tryApplyHere();
+    }
+
+    /** Leaves the apply thread after slot 2, which no caller has awaited. It then gathers for longer than the test. */
+    private void startGathering() throws IOException {
+        machine.quick = false;
+        gatherMillis = TimeUnit.HOURS.toMillis(1);
+        start();
+        applyWorker.enqueue(List.of(slot(2, 0)), false);
+        awaitIdleAfter(1);
+    }
+
+    private void awaitIdleAfter(int commands) {
+        eventually(
+                "the apply thread has applied " + commands + " commands, and waits",
+                () -> machine.count == commands && applyThread.getState() == Thread.State.TIMED_WAITING);
+    }
+
+    @Test
+    void slotsWithoutACallerWaitForOneThatHasACaller() throws IOException {
+        startGathering();
+
+        applyWorker.enqueue(List.of(slot(3, 0)), false);
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+        assertEquals(1, machine.count);
+
+        applyWorker.enqueue(List.of(slot(4, 0)), true);
+        awaitIdleAfter(3);
+    }
+
+    @Test
+    void otherTaskEndsTheGathering() throws IOException {
+        startGathering();
+
+        applyWorker.enqueue(List.of(slot(3, 0), new ApplyTask.StatusLookup(1, OWN, BOOT, 3)), false);
+
+        awaitIdleAfter(2);
+    }
+
+    @Test
+    void watchedNodeGathersNothing() throws IOException {
+        startGathering();
+        var unused = applyWorker.watchApplied(slot -> {});
+        applyWorker.enqueue(List.of(slot(3, 0), new ApplyTask.StatusLookup(1, OWN, BOOT, 3)), false);
+        awaitIdleAfter(2);
+
+        applyWorker.enqueue(List.of(slot(4, 0)), false);
+
+        awaitIdleAfter(3);
+    }
+
+    @Test
+    void noGatheredSlotIsLeftBehind() throws IOException {
+        machine.quick = false;
+        gatherMillis = 1;
+        start();
+        var pauses = new SplittableRandom(1);
+
+        for (int slot = 2; slot <= 300; slot++) {
+            applyWorker.enqueue(List.of(slot(slot, 0)), false);
+            int commands = slot - 1;
+            eventually("the slot is applied", () -> machine.count == commands);
+            LockSupport.parkNanos(pauses.nextLong(1_500_000));
+        }
+
+        assertEquals(299, machine.count);
     }
 
     @Test
@@ -237,7 +305,7 @@ class ApplyWorkerTest {
                         int slot = next.incrementAndGet();
                         more = slot <= slots;
                         if (more) {
-                            applyWorker.enqueue(List.of(slot(slot, slot % 1_000)));
+                            applyWorker.enqueue(List.of(slot(slot, slot % 1_000)), true);
                         }
                     }
                     if (chance.nextInt(50) == 0) {

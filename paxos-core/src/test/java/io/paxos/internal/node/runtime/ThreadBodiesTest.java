@@ -59,14 +59,14 @@ class ThreadBodiesTest {
         inbox.setCoreLock(new CoreLock(inbox, stop, mayWait -> delivered.addAll(inbox.poll()), () -> {}));
         var applier = new TaskApplier(
                 node.workers.applier().state(), node.workers.snapshots(), node.workers.recovered(), inbox, () -> 0);
-        var worker = new ApplyWorker("n1", applier, false, stop, instruments);
+        var worker = new ApplyWorker("n1", applier, false, 0, stop, instruments);
         worker.watchApplied(slot -> {
             if (slot == 2) {
                 stop.close();
             }
         });
         var separator = new ApplyTask.StatusLookup(1, new SessionId(0, 77), 1, 2);
-        worker.enqueue(List.of(SoleVoter.slot(1), separator, SoleVoter.slot(2)));
+        worker.enqueue(List.of(SoleVoter.slot(1), separator, SoleVoter.slot(2)), true);
         DedicatedThread.run("apply", worker, stop);
         assertEquals(1, delivered.size());
     }

@@ -6,6 +6,7 @@ import io.paxos.cost.Bound;
 import io.paxos.cost.Costs;
 import io.paxos.cost.ThreadCosts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -13,7 +14,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Bounds the cost of a remote command in the client, the leader, a follower and the network between members. Batching
@@ -56,7 +61,7 @@ class SocketCostTest {
         cluster.close();
     }
 
-    /** Cost limits per command: 1.4 times the values measured on JDK 17 on 2026-11-21. */
+    /** Cost limits per command: up to 1.4 times the values measured on JDK 17. */
     private record Bounds(Bound client, Bound leader, Bound follower, Bound frames, Bound bytes) {
         static Bounds of(int outstanding, double client, double leader, double follower, double frames, double bytes) {
             String name = outstanding + " in flight";
@@ -68,6 +73,34 @@ class SocketCostTest {
                             name, "frames between members per command", frames, "Effects.sendNow and sendAfterWrites"),
                     new Bound(name, "bytes on a follower's wires per byte of payload", bytes, "FrameCodec and Batch"));
         }
+    }
+
+    /** The bounds are about 1.4 times the values measured on JDK 17. */
+    @ParameterizedTest
+    @CsvSource({"200, 1, 32", "1000, 16, 2.2", "10000, 256, 0.2"})
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc/self/io")
+    void systemCallsAreBounded(int commands, int outstanding, double callsMax) {
+        var bound = new Bound(
+                outstanding + " in flight",
+                "system calls that read or write, per command, of all nodes and the client",
+                callsMax,
+                "OutboundLink, JournalWriter and ProgressFile");
+        Costs.of(BLOCKS_MAX, costs -> {
+            try {
+                long before = readsAndWrites();
+                cluster.load(commands, outstanding, BYTES);
+                costs.saw(bound, (double) (readsAndWrites() - before) / commands);
+            } catch (IOException | InterruptedException failed) {
+                throw new AssertionError(failed);
+            }
+        });
+    }
+
+    private static long readsAndWrites() throws IOException {
+        return Files.readAllLines(Path.of("/proc/self/io")).stream()
+                .filter(line -> line.startsWith("sysc"))
+                .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(' ') + 1)))
+                .sum();
     }
 
     private void check(int commands, int outstanding, Bounds bounds) {

@@ -41,8 +41,6 @@ public final class NodeSession {
     private final OwnCommands commands;
     private final RetryBackoff backoff;
 
-    /** A witness keeps no session table, and so would never see a result. Its session sends nothing. */
-
     /** The next sequence number to pass to the core; at most the next unused one. */
     private long cursor = 1;
 
@@ -85,7 +83,7 @@ public final class NodeSession {
         this.chunkBytesMax = chunkBytesMax;
         this.commands = new OwnCommands(id, boot, limiter);
         this.backoff = backoff;
-        if (!id.isOfWitness()) {
+        if (!id.isOfWitness()) { // A witness keeps no session table, and so would never see a result.
             commands.submitOnce(Command.Kind.SESSION_OPEN, NodeProcesses.openingPayloadOf(processId));
         }
     }
@@ -402,6 +400,10 @@ public final class NodeSession {
     /** Whether this node has applied the {@code SESSION_OPEN} command. */
     public boolean isOpen() {
         return open || id.isOfWitness();
+    }
+
+    public boolean isEmpty() {
+        return commands.isEmpty();
     }
 
     /** Whether commands are in flight to a leader, or wait for their next attempt. */

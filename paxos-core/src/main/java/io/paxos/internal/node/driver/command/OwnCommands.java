@@ -84,6 +84,7 @@ final class OwnCommands {
             if (pending.kind == kind) {
                 pending.kind = Command.Kind.TICK;
                 pending.payload = new byte[0];
+                pending.payloadBytes = 0;
                 pending.command = null;
             }
         }
@@ -129,7 +130,7 @@ final class OwnCommands {
             if (!chunk.isEmpty() && bytes + duty.encodedLength() > bytesMax) {
                 return chunk;
             }
-            if (duty.kind == Command.Kind.SESSION_OPEN || witnessGate.admit(duty.kind, duty.payload.length)) {
+            if (duty.kind == Command.Kind.SESSION_OPEN || witnessGate.admit(duty.kind, duty.payloadBytes)) {
                 iterator.remove();
                 chunk.add(number(duty));
                 bytes += duty.encodedLength();
@@ -151,7 +152,7 @@ final class OwnCommands {
         for (Pending first = waiting.peekFirst(); first != null; first = waiting.peekFirst()) {
             Objection objection = first.requiredRelease == 0 ? null : releases.objectionTo(first.requiredRelease);
             if (objection == null) {
-                return witnessGate.admit(first.kind, first.payload.length);
+                return witnessGate.admit(first.kind, first.payloadBytes);
             }
             if (objection.isUndecided()) {
                 return false;
@@ -318,7 +319,7 @@ final class OwnCommands {
 
     private void releaseCapacity(Pending pending) {
         if (pending.kind == Command.Kind.COMMAND) {
-            limiter.release(pending.payload.length);
+            limiter.release(pending.payloadBytes);
         }
     }
 
@@ -398,6 +399,10 @@ final class OwnCommands {
     private static final class Pending {
         private Command.Kind kind;
         private byte[] payload;
+
+        /** Saves a cache miss, because another thread has written the payload. */
+        private int payloadBytes;
+
         private long deadlineMillis;
         /** Null once the caller has an outcome, and for commands without a caller. */
         private SubmittedCommand.@Nullable Completion completion;
@@ -417,12 +422,13 @@ final class OwnCommands {
                 long deadlineMillis) {
             this.kind = kind;
             this.payload = payload;
+            this.payloadBytes = payload.length;
             this.completion = completion;
             this.deadlineMillis = deadlineMillis;
         }
 
         int encodedLength() {
-            return Command.OVERHEAD_BYTES + payload.length;
+            return Command.OVERHEAD_BYTES + payloadBytes;
         }
     }
 }

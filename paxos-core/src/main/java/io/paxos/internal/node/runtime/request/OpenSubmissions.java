@@ -207,7 +207,9 @@ public final class OpenSubmissions {
         @Override
         public void run() {
             CommandOutcome outcome = answer();
-            answer = outcome.withoutResult(); // The future has a copy, and its callback may block for long.
+            if (countedBytes > 0) {
+                answer = outcome.withoutResult(); // The future has a copy, and its callback may block for long.
+            }
             completion.complete(outcome);
         }
     }
