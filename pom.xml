@@ -579,6 +579,10 @@
           <parameters>true</parameters>
           <!-- The processor path holds only compiler plugins. -->
           <proc>none</proc>
+          <!-- Otherwise the JVM generates code at the first use of each concatenation, which slows starts and failovers. -->
+          <compilerArgs>
+            <arg>-XDstringConcat=inline</arg>
+          </compilerArgs>
           <annotationProcessorPaths>
             <path>
               <groupId>com.google.errorprone</groupId>

@@ -52,12 +52,17 @@ class PeerEndSocketTest implements Transport.Receiver {
 
     private NettyTransport start(int number, int portOfN1, int portOfN2, Transport.Receiver receiver)
             throws IOException {
+        return start(introduction(number, 3), portOfN1, portOfN2, receiver);
+    }
+
+    private NettyTransport start(Introduction self, int portOfN1, int portOfN2, Transport.Receiver receiver)
+            throws IOException {
         NettyTransport transport = NettyTransport.builder()
                 .peer(N1, "127.0.0.1", portOfN1)
                 .peer(N2, "127.0.0.1", portOfN2)
                 .build();
         open.add(transport);
-        transport.start(introduction(number, 3), receiver);
+        transport.start(self, receiver);
         return transport;
     }
 
@@ -91,6 +96,21 @@ class PeerEndSocketTest implements Transport.Receiver {
         until("n1 reports n2", () -> events.size() > 1);
         TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
         assertEquals(List.of(last, introduction(2, 3)), events);
+    }
+
+    @Test
+    void aHigherBootProvesTheEndThroughAProxy() throws Exception {
+        Proxy toSecond = proxyTo(secondPort);
+        NettyTransport first = start(1, firstPort, toSecond.port(), this);
+        NettyTransport second = start(2, firstPort, secondPort, frame -> {});
+        awaitConnections(first, second);
+        second.close();
+        assertNoReport();
+
+        start(introduction(2, 4), firstPort, secondPort, frame -> {});
+
+        until("n1 reports n2", () -> !events.isEmpty());
+        assertEquals(List.of(introduction(2, 3)), events);
     }
 
     @Test

@@ -325,6 +325,7 @@ public final class NodeRuntime {
                 shutDownAfterFailedStart();
             }
         }
+        FailoverPreparation.runOnce(); // Meanwhile, the node's threads connect to the other members.
     }
 
     /** Shuts down after a failed start. Uses the calling thread if the stop thread did not start. */

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.internal.endpoint;
 import io.paxos.ClientGateway;
 import io.paxos.HostGateway;
 import io.paxos.LogReader;
+import io.paxos.internal.base.Preloading;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionTable;
 import io.paxos.transport.netty.internal.connect.Address;
@@ -70,6 +71,15 @@ public final class EndpointContext {
             RateLimitedLog warnings,
             boolean logReads,
             @Nullable EndpointGuard guard) {
+        // A follower serves its first commands when the sessions of the lost leader move to it.
+        Preloading.of(
+                ClientMessage.class,
+                EndpointSessions.class,
+                EndpointSession.class,
+                EndpointWatches.class,
+                EndpointOutcomes.class,
+                NodeChannel.class,
+                ResponsePacker.class);
         this.guard = guard;
         this.gateway = gateway;
         this.limits = limits;

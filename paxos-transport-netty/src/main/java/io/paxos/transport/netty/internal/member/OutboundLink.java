@@ -253,6 +253,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     }
 
     void onPeerConnected(HandshakeInfo hello, @Nullable SocketAddress source) {
+        ends.onHello(hello);
         inbound = hello;
         frameVersion = local.greeting().commonVersion(hello);
         EventLoops.executeUnlessShutDown(loop, () -> ends.setInboundOpen(true));

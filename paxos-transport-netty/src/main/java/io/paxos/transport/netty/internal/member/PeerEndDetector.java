@@ -9,19 +9,22 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.util.ReferenceCountUtil;
+import io.paxos.internal.base.Preloading;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.netty.internal.connect.Connector;
+import io.paxos.transport.netty.internal.connect.FailureText;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Detects that a peer's process has ended. The operating system then closes both connections, and refuses new ones.
- * All state belongs to one event loop.
+ * Only {@link #onHello} runs outside the link's event loop.
  * <pre>
  *   watching ── both connections are closed ──▶ probing ── the port refuses ──▶ reports the end
  *      ▲                                           │
@@ -35,6 +38,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The inbound connection must be closed too. Its queued heartbeats would otherwise follow the report, and a firewall
  * that rejects only new connections would look like an end.
+ *
+ * <p>A hello with a higher boot also proves the end of the earlier process. That works through a proxy too.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed close needs no handling.
 final class PeerEndDetector {
@@ -44,6 +49,10 @@ final class PeerEndDetector {
 
     /** A probe that stays open for this long has reached a running process. */
     private static final long OPEN_MILLIS_MAX = 100;
+
+    static {
+        Preloading.of(PeerEndDetector.class, InboundConnection.class, FailureText.class);
+    }
 
     private record Suspect(HandshakeInfo process, InetSocketAddress address) {}
 
@@ -61,9 +70,24 @@ final class PeerEndDetector {
     /** Rises with each change that makes the probes in progress obsolete. */
     private long generation;
 
+    /** The process of the last inbound connection, until its end is reported. */
+    private final AtomicReference<@Nullable HandshakeInfo> unreported = new AtomicReference<>();
+
     PeerEndDetector(TransportContext local, EventLoop loop) {
         this.local = local;
         this.loop = loop;
+    }
+
+    /** Runs on the loop of the inbound connection, so that the report precedes the frames of the new process. */
+    void onHello(HandshakeInfo hello) {
+        HandshakeInfo earlier = unreported.getAndSet(hello);
+        if (earlier != null && earlier.self().equals(hello.self()) && earlier.boot() < hello.boot()) {
+            report(earlier);
+        }
+    }
+
+    private void report(HandshakeInfo process) {
+        local.receiver().peerEnded(new Introduction(process.cluster(), process.self(), process.boot()));
     }
 
     void onOutboundOpened(HandshakeInfo process, @Nullable SocketAddress address) {
@@ -124,7 +148,8 @@ final class PeerEndDetector {
             } else if (generation == ofGeneration) {
                 HandshakeInfo process = target.process;
                 LOG.info("{}: {} has ended; {} refuses connections", local.nodeName(), process, target.address);
-                local.receiver().peerEnded(new Introduction(process.cluster(), process.self(), process.boot()));
+                unreported.set(null);
+                report(process);
             }
         }
 
