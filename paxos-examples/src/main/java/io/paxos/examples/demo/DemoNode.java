@@ -24,6 +24,13 @@ import org.jspecify.annotations.Nullable;
 /** One node of the demo: a child process with a data directory and a log file. */
 final class DemoNode {
 
+    /** Less inlining lets the JIT compiler finish sooner. A JVM that lacks these options ignores them. */
+    private static final List<String> FAST_WARM_UP = List.of(
+            "-XX:+IgnoreUnrecognizedVMOptions",
+            "-XX:FreqInlineSize=50",
+            "-XX:InlineSmallCode=500",
+            "-XX:MaxInlineLevel=6");
+
     static final ClusterId CLUSTER_NAME = new ClusterId("demo");
 
     private static final long STOP_TIMEOUT_SECONDS = 5;
@@ -42,7 +49,7 @@ final class DemoNode {
         this.id = id;
         this.clientPort = clientPort;
         this.log = home.resolve(id + ".log");
-        this.command = ThisProgram.command(List.of());
+        this.command = ThisProgram.command(FAST_WARM_UP);
         command.addAll(List.of("server", "--id", id, "--cluster", cluster.toString()));
         command.addAll(List.of("--cluster-name", CLUSTER_NAME.name()));
         command.addAll(List.of("--data", home.resolve(id).toString(), "--port", Integer.toString(clientPort)));

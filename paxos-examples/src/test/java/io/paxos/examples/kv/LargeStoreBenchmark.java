@@ -13,12 +13,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * Measures servers with {@code --store disk} and heaps of 256 MiB: joins, and restarts after kills and power losses.
  * The program fails if a reply changes, or if a restart fetches the state. The servers use a {@link ClassArchive}.
  *
- * <p>Usage: {@code paxos-examples/benchmark LargeStoreBenchmark NEW_DIR GIB}. The disk needs six times the size of the
+ * <p>Usage: {@code paxos-examples/benchmark LargeStoreBenchmark NEW_DIR GIB [joins]}. With {@code joins}, it ends after them. The disk needs six times the size of the
  * state. The power losses need root, for a loop mount.
  */
 final class LargeStoreBenchmark {
@@ -54,6 +55,9 @@ final class LargeStoreBenchmark {
             benchmark.fill();
             benchmark.join(3, 0);
             benchmark.join(4, WRITES_PER_SECOND);
+            if (arguments.length > 2 && arguments[2].equals("joins")) {
+                return;
+            }
             benchmark.restart("a kill", () -> {});
             benchmark.restartOne();
             try (LoopDisk disk = LoopDisk.mountOrSkip(home.resolve("disk"), 5 * bytes + (8L << 30))) {
@@ -97,23 +101,39 @@ final class LargeStoreBenchmark {
         }
         cluster.start(node, optionsOf(node));
         KvCluster.await("the new server", () -> !cluster.info(node, "role").isEmpty());
-        KvLoad load = writesPerSecond == 0 ? null : KvLoad.random(cluster.port(0), writesPerSecond, keys);
         long begun = System.nanoTime();
-        cluster.member(0, "add n" + (node + 1) + " " + cluster.memberAddress(node) + " --wait 3600")
-                .assertSucceeded();
+        String add = "add n" + (node + 1) + " " + cluster.memberAddress(node) + " --wait 3600";
+        var vote = CompletableFuture.runAsync(
+                () -> cluster.member(0, add).assertSucceeded(), task -> new Thread(task).start());
+        if (writesPerSecond > 0) {
+            writeUntil("the transfer", () -> vote.isDone() || hasState(node));
+            writeUntil("the catch-up", vote::isDone);
+        }
+        vote.join();
         double seconds = secondsSince(begun);
         double mebibytes = (double) keys * KvLoad.VALUE_BYTES / (1 << 20);
         print(
                 "n%d votes after %.1f s, %.0f MiB/s, %d transfers",
                 node + 1, seconds, mebibytes / seconds, transfersTo(node));
-        if (load == null) {
+        if (writesPerSecond == 0) {
             print(
                     "  a plain forced copy takes %.1f s; the join takes %.1f times that",
                     copySeconds, seconds / copySeconds);
-        } else {
-            load.stop();
-            print("  meanwhile: %s", load);
         }
+    }
+
+    private boolean hasState(int node) {
+        return transfersTo(node) > 0 && cluster.info(node, "snapshot_fetch").equals("none");
+    }
+
+    private void writeUntil(String phase, BooleanSupplier isOver) throws InterruptedException {
+        long begun = System.nanoTime();
+        KvLoad load = KvLoad.random(cluster.port(0), WRITES_PER_SECOND, keys);
+        while (!isOver.getAsBoolean()) {
+            KvCluster.pause(500);
+        }
+        load.stop();
+        print("during %s, %.0f s: %s", phase, secondsSince(begun), load);
     }
 
     private double timePlainCopy() {
