@@ -10,5 +10,5 @@ VOLUME /data
 ENV PAXOS_KV_DATA=/data/node PAXOS_KV_HOST=0.0.0.0
 USER 10001:10001
 ENTRYPOINT ["java", "-XX:MaxRAMPercentage=50", "-XX:+ExitOnOutOfMemoryError", \
-    "-XX:FreqInlineSize=50", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6", \
+    "-XX:FreqInlineSize=50", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6", "-XX:+UseTransparentHugePages", \
     "-XX:SharedArchiveFile=/opt/paxos-kv/classes.jsa", "-jar", "/opt/paxos-kv/paxos-kv.jar"]

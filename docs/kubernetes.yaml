@@ -34,7 +34,7 @@ spec:
         - name: server
           image: paxos-kv:1 # your image. With "latest" or no tag, every restart of a container could be an update
           command: [java, -Xmx1g, "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError",
-            "-XX:FreqInlineSize=50", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6",
+            "-XX:FreqInlineSize=50", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6", "-XX:+UseTransparentHugePages",
             "-XX:SharedArchiveFile=/opt/paxos-kv/classes.jsa", -jar, /opt/paxos-kv/paxos-kv.jar]
           args: [server]
           env:

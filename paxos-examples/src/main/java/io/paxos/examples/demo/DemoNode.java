@@ -24,12 +24,13 @@ import org.jspecify.annotations.Nullable;
 /** One node of the demo: a child process with a data directory and a log file. */
 final class DemoNode {
 
-    /** Less inlining lets the JIT compiler finish sooner. A JVM that lacks these options ignores them. */
-    private static final List<String> FAST_WARM_UP = List.of(
+    /** The options that the manual recommends for a fast start and failover. A JVM that lacks one ignores it. */
+    private static final List<String> JVM_OPTIONS = List.of(
             "-XX:+IgnoreUnrecognizedVMOptions",
             "-XX:FreqInlineSize=50",
             "-XX:InlineSmallCode=500",
-            "-XX:MaxInlineLevel=6");
+            "-XX:MaxInlineLevel=6",
+            "-XX:+UseTransparentHugePages");
 
     static final ClusterId CLUSTER_NAME = new ClusterId("demo");
 
@@ -49,7 +50,7 @@ final class DemoNode {
         this.id = id;
         this.clientPort = clientPort;
         this.log = home.resolve(id + ".log");
-        this.command = ThisProgram.command(FAST_WARM_UP);
+        this.command = ThisProgram.command(JVM_OPTIONS);
         command.addAll(List.of("server", "--id", id, "--cluster", cluster.toString()));
         command.addAll(List.of("--cluster-name", CLUSTER_NAME.name()));
         command.addAll(List.of("--data", home.resolve(id).toString(), "--port", Integer.toString(clientPort)));
