@@ -579,7 +579,7 @@
           <parameters>true</parameters>
           <!-- The processor path holds only compiler plugins. -->
           <proc>none</proc>
-          <!-- Otherwise the JVM generates code at the first use of each concatenation, which slows starts and failovers. -->
+          <!-- Otherwise the JVM generates code for each concatenation, which slows starts and failovers. -->
           <compilerArgs>
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>

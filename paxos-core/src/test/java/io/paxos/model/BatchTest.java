@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -51,6 +52,17 @@ class BatchTest {
             expected += Command.OVERHEAD_BYTES + payload.length;
         }
         assertEquals(expected, value.length());
+    }
+
+    @Test
+    void consecutiveCommandsKeepTheirOwnSessions() {
+        List<Command> commands = Stream.of(
+                        new SessionId(0, 1), new SessionId(0, 1), new SessionId(0, 2), new SessionId(3, 2))
+                .map(session -> new Command(Command.Kind.COMMAND, session, 1, 1, 0, new byte[0]))
+                .toList();
+
+        assertEquals(
+                commands, Batch.decode(new Batch(0, 0, 0, commands).encode()).commands());
     }
 
     @Test

@@ -9,8 +9,8 @@ public final class Overrides {
     public static <T> boolean mayOverride(T instance, Class<T> declaring, String method, Class<?>... parameters) {
         try {
             return instance.getClass().getMethod(method, parameters).getDeclaringClass() != declaring;
-        } catch (NoSuchMethodException withoutReflection) {
-            return true;
+        } catch (NoSuchMethodException | LinkageError | SecurityException unknown) {
+            return true; // For example, another public method names a class of an absent optional dependency.
         }
     }
 }

@@ -19,7 +19,8 @@ import java.util.function.BooleanSupplier;
  * Measures servers with {@code --store disk} and heaps of 256 MiB: joins, and restarts after kills and power losses.
  * The program fails if a reply changes, or if a restart fetches the state. The servers use a {@link ClassArchive}.
  *
- * <p>Usage: {@code paxos-examples/benchmark LargeStoreBenchmark NEW_DIR GIB [joins]}. With {@code joins}, it ends after them. The disk needs six times the size of the
+ * <p>Usage: {@code paxos-examples/benchmark LargeStoreBenchmark NEW_DIR GIB [joins]}. With {@code joins}, it ends
+ * after them. The disk needs six times the size of the
  * state. The power losses need root, for a loop mount.
  */
 final class LargeStoreBenchmark {

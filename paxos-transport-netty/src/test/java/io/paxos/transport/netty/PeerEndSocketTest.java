@@ -95,6 +95,7 @@ class PeerEndSocketTest implements Transport.Receiver {
 
         until("n1 reports n2", () -> events.size() > 1);
         TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
+        awaitConnections(first, start(introduction(2, 4), firstPort, secondPort, frame -> {}));
         assertEquals(List.of(last, introduction(2, 3)), events);
     }
 

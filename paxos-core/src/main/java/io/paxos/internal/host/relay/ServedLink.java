@@ -186,12 +186,12 @@ final class ServedLink {
             List<SessionResult> message = new ArrayList<>();
             long bytes = 0;
             for (SessionResult result : results) {
-                if (!message.isEmpty() && bytes + result.result().length > RESULTS_BYTES_MAX) {
+                SessionResult kept = limit.mustDrop(result.result().length) ? result.withoutBytes() : result;
+                if (!message.isEmpty() && bytes + kept.result().length > RESULTS_BYTES_MAX) {
                     send(message, bytes);
                     message = new ArrayList<>();
                     bytes = 0;
                 }
-                SessionResult kept = limit.mustDrop(result.result().length) ? result.withoutBytes() : result;
                 message.add(kept);
                 bytes += kept.result().length;
             }

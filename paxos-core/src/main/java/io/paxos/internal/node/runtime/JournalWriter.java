@@ -45,7 +45,7 @@ public final class JournalWriter implements SerialTask, JournalTasks.Observer {
     /** Longest typical force of a small write for which a borrowed thread may block. */
     public static final long FAST_FORCE_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(500);
 
-    /** A larger write may take longer. Under such a load, the thread's other work waits in queues anyway. */
+    /** Extends that limit for each written byte. Under such a load, the thread's other work waits in queues anyway. */
     private static final long FORCE_NANOS_PER_BYTE = 20;
 
     private final JournalTasks tasks;
@@ -177,7 +177,7 @@ public final class JournalWriter implements SerialTask, JournalTasks.Observer {
     public void afterAppend(List<DurableRecord> forced) {
         long nanos = System.nanoTime() - appendStartNanos;
         long bytes = bytesOf(forced);
-        latency.record(nanos - FORCE_NANOS_PER_BYTE * bytes);
+        latency.record(nanos - FORCE_NANOS_PER_BYTE * Math.min(bytes, RESERVED_BYTES_MAX));
         instruments.volume().onForce(nanos, appendStartNanos + nanos);
         if (!forced.isEmpty() && instruments.observers().isActive()) {
             instruments.observers().report(TimingObservers.Measurement.FORCED, nanos, bytes);

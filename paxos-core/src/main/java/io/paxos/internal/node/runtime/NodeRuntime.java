@@ -319,13 +319,13 @@ public final class NodeRuntime {
             }
             threads.get(ThreadRole.SNAPSHOT).start();
             threads.get(ThreadRole.CORE).start(); // Start it last, because it lets other threads run the core.
+            FailoverCode.prepareOnce(); // Meanwhile, the node's threads connect to the other members.
             started = true;
         } finally {
             if (!started) {
                 shutDownAfterFailedStart();
             }
         }
-        FailoverPreparation.runOnce(); // Meanwhile, the node's threads connect to the other members.
     }
 
     /** Shuts down after a failed start. Uses the calling thread if the stop thread did not start. */

@@ -56,7 +56,7 @@ public final class ElectionRehearsal {
         }
     }
 
-    /** Returns the three leaders: the first one, the successor of its transfer, and the one after that has ended. */
+    /** Returns the three leaders: the first, the target of its transfer, and the one that replaces that target. */
     public static List<NodeId> play() {
         var rehearsal = new ElectionRehearsal();
         rehearsal.step(rehearsal.awaitLeader(), new Event.TransferRequested(null));

@@ -19,7 +19,7 @@ final class SlotPacer {
 
     /**
      * The size at which a batch ends in the first half of the window. In one large slot, a burst would be sent, forced
-     * and applied in turn. In several slots, these steps overlap. Smaller slots would cost more in hand-offs than that gains.
+     * and applied in turn. In several slots, these steps overlap. But each slot costs all members processor time.
      */
     static final int PIPELINED_BATCH_BYTES = 256 << 10;
 

@@ -33,6 +33,7 @@ class ServedLinkTest {
     private final List<Long> forwarded = new ArrayList<>();
     private boolean isOutdated;
     private SessionReceiver attached;
+    private final List<Long> passedBytes = new ArrayList<>();
     private final List<RelayMessage> answers = new ArrayList<>();
     private final ServedLink link = new ServedLink(1, new Replica(), runningAtOnce(), answers::add);
 
@@ -112,6 +113,7 @@ class ServedLinkTest {
                 answers.stream()
                         .map(answer -> ((RelayMessage.Results) answer).results())
                         .toList());
+        assertEquals(List.of(2L * half, 1L, 4L * half, 1L), passedBytes);
     }
 
     private static SessionResult result(long sequence, int bytes) {
@@ -147,6 +149,16 @@ class ServedLinkTest {
     }
 
     private final class Replica implements RelayTarget {
+        @Override
+        public AnswerLimit answerLimit() {
+            return new AnswerLimit() {
+                @Override
+                public void onPassed(long bytes) {
+                    passedBytes.add(bytes);
+                }
+            };
+        }
+
         @Override
         public FoundingId founding() {
             return FoundingId.NONE;

@@ -32,8 +32,10 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
+import io.paxos.session.SessionReceiver;
 import io.paxos.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -181,6 +183,19 @@ class ApplyWorkerTest {
         startGathering();
         var unused = applyWorker.watchApplied(slot -> {});
         applyWorker.enqueue(List.of(slot(3, 0), new ApplyTask.StatusLookup(1, OWN, BOOT, 3)), false);
+        awaitIdleAfter(2);
+
+        applyWorker.enqueue(List.of(slot(4, 0)), false);
+
+        awaitIdleAfter(3);
+    }
+
+    @Test
+    void nodeWithARemoteClientGathersNothing() throws IOException {
+        startGathering();
+        var ignoring = (SessionReceiver) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {SessionReceiver.class}, (proxy, method, values) -> null);
+        applyWorker.enqueue(List.of(slot(3, 0), new ApplyTask.Attach(new SessionId(0, 7), 1, ignoring)), false);
         awaitIdleAfter(2);
 
         applyWorker.enqueue(List.of(slot(4, 0)), false);

@@ -14,6 +14,7 @@ final class ApplyLoad {
     private long observedMillis;
     private long knownChosen;
     private boolean isBusy;
+    private long busyUntilMillis;
     private long followedSlot = NO_SLOT;
     private long followedSinceMillis;
 
@@ -29,8 +30,7 @@ final class ApplyLoad {
         this.beganMillis = nowMillis;
     }
 
-    /** Returns whether the state machine has worked since the previous call. */
-    boolean observe(long applied, long latestChosen, long nowMillis) {
+    void observe(long applied, long latestChosen, long nowMillis) {
         boolean wasBusy = isBusy;
         busyMillis += wasBusy ? nowMillis - observedMillis : 0;
         observedMillis = nowMillis;
@@ -45,7 +45,12 @@ final class ApplyLoad {
             followedSinceMillis = nowMillis;
         }
         knownChosen = latestChosen;
-        return wasBusy || isBusy;
+        busyUntilMillis = wasBusy || isBusy ? nowMillis : busyUntilMillis;
+    }
+
+    /** Returns when the state machine has last had work. */
+    long busyUntilMillis() {
+        return busyUntilMillis;
     }
 
     boolean isSaturated() {

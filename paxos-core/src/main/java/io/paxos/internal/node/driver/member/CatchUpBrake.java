@@ -5,23 +5,25 @@ import io.paxos.internal.node.driver.state.SlotSizes;
 import io.paxos.internal.node.driver.state.SlotSizes.LogEnd;
 import io.paxos.internal.protocol.Timing;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delays a leader's writes a little, so that one future voter can catch up. Under a saturating load, that node applies
  * slots hardly faster than they are chosen. It would never get its vote, and an overloaded cluster could not use a new
  * host.
  * <pre>
- *   RELEASED ── for a period, the leader's state machine is saturated, and the node does not gain ──▶ ENGAGED
- *      ▲                                                                                                │
- *      └────────────── the node still does not gain, or hangs: the period doubles ──────────────────────┘
+ *   RELEASED ── for a period, the leader is saturated, and half its load would let the node gain ──▶ ENGAGED
+ *      ▲                                                                                               │
+ *      └────── the node still does not gain, or hangs: the pause before the next attempt doubles ──────┘
  * </pre>
  *
  * <p>An engaged brake works in <em>cycles</em>. Each begins with slots for all waiting commands, and the later commands
  * wait for the next cycle. So the brake limits no rate. It only slows the clients that wait for their answers, and a
  * load that arrives at a fixed rate passes unchanged.
  *
- * <p>A cycle lasts twice as long as the state machine works in it. But it never exceeds twice the latency that the
- * writes had without the brake, so a write takes at most three times as long. A node that needs more relief must wait.
+ * <p>A cycle lasts twice as long as the state machine works in it. But it never exceeds twice the <em>latency</em>
+ * without the brake: the time for which a chosen slot waited for the state machine. If no input arrives, the next tick
+ * ends the cycle. So a write takes at most three times as long, plus one tick. A node that needs more relief must wait.
  *
  * <p>The gain is measured in bytes, because cycles make the slots fewer and larger.
  *
@@ -32,7 +34,7 @@ import java.util.function.BooleanSupplier;
  */
 final class CatchUpBrake {
     /** A cycle exceeds the earlier latency by at most this time. */
-    static final long IDLE_MILLIS_MAX = 500;
+    static final long EXTENSION_MILLIS_MAX = 500;
 
     /** With a higher latency, the brake stays released, because the delayed writes would come near their timeouts. */
     static final long LATENCY_MILLIS_MAX = 3_000;
@@ -51,6 +53,13 @@ final class CatchUpBrake {
     /** A period of an engaged brake has at least this many slots. One large slot could otherwise hide a gain. */
     private static final int VERDICT_SLOTS_MIN = 16;
 
+    /** The bytes per second that the node has applied in a period, and those by which the log has grown. */
+    record Rates(double applied, double chosen) {
+        boolean showGain() {
+            return applied > chosen;
+        }
+    }
+
     private record Position(long applied, LogEnd chosen, long atMillis) {}
 
     private enum FirstTransfer {
@@ -60,6 +69,7 @@ final class CatchUpBrake {
     }
 
     private final long periodMillis;
+    private final long tickMillis;
     private final ApplyLoad load;
 
     private Position periodStart;
@@ -67,19 +77,21 @@ final class CatchUpBrake {
     private FirstTransfer firstTransfer = FirstTransfer.NOT_BEGUN;
     private long lastApplied;
     private long progressMillis;
+    private @Nullable Rates rates;
     private int doublings;
+    private long nextAttemptMillis = Long.MIN_VALUE;
 
     /** The longest cycle; 0 while the brake is released. */
     private long cycleMillisMax;
 
     private long cycleBeganMillis;
-    private long busyUntilMillis;
 
     /** Whether commands from the beginning of the cycle may still wait for their slots. */
-    private boolean isOpen;
+    private boolean admitsCommands;
 
     CatchUpBrake(Timing timing, long applied, LogEnd chosen, long nowMillis) {
         this.periodMillis = PERIOD_TIMEOUTS * timing.electionTimeoutMaxMillis();
+        this.tickMillis = timing.tickMillis();
         this.load = new ApplyLoad(chosen.slot(), nowMillis);
         this.periodStart = new Position(applied, chosen, nowMillis);
         this.sizes = new SlotSizes(applied, chosen);
@@ -89,6 +101,7 @@ final class CatchUpBrake {
     /** Notes that the node is fetching a snapshot. Call it before {@link #onReport}. */
     void onFetching(long applied) {
         if (firstTransfer != FirstTransfer.APPLIED) {
+            rates = null;
             firstTransfer = FirstTransfer.IN_PROGRESS;
             lastApplied = applied; // Progress in its old log does not end the transfer.
         }
@@ -108,9 +121,12 @@ final class CatchUpBrake {
             sizes = new SlotSizes(applied, chosen);
             load.reset();
         }
-        long currentPeriodMillis = isEngaged() ? periodMillis : periodMillis << doublings;
-        if (hasProgress && nowMillis - periodStart.atMillis >= currentPeriodMillis) {
+        if (hasProgress && nowMillis - periodStart.atMillis >= periodMillis) {
             endPeriod(position, isLagging);
+        } else if (isLagging
+                && firstTransfer != FirstTransfer.IN_PROGRESS
+                && nowMillis - Math.max(progressMillis, periodStart.atMillis) >= periodMillis) {
+            rates = new Rates(0, chosenBytesPerSecond(position));
         }
     }
 
@@ -121,20 +137,30 @@ final class CatchUpBrake {
             return;
         }
         sizes.add(end.chosen);
-        double appliedBytes = sizes.takeBytesUpTo(end.applied);
-        double gainedBytes = appliedBytes - (double) (end.chosen.bytes() - periodStart.chosen.bytes());
+        var latest = new Rates(perSecond(sizes.takeBytesUpTo(end.applied), end), chosenBytesPerSecond(end));
+        rates = latest;
         periodStart = end;
-        if (isEngaged() && gainedBytes <= 0) {
-            giveUp();
-        } else if (!isEngaged() && isLagging && gainedBytes <= GAIN_MIN * appliedBytes && canHelp()) {
-            cycleMillisMax = load.latencyMillis() + Math.min(load.latencyMillis(), IDLE_MILLIS_MAX);
+        if (isEngaged() && !latest.showGain()) {
+            giveUp(end.atMillis);
+        } else if (!isEngaged() && isLagging && end.atMillis >= nextAttemptMillis && wouldHelp(latest)) {
+            cycleMillisMax = load.latencyMillis() + Math.min(load.latencyMillis(), EXTENSION_MILLIS_MAX);
             beginCycle(end.atMillis);
         }
         load.reset();
     }
 
-    private boolean canHelp() {
-        return load.isSaturated() && load.latencyMillis() <= LATENCY_MILLIS_MAX;
+    private double chosenBytesPerSecond(Position end) {
+        return perSecond((double) (end.chosen.bytes() - periodStart.chosen.bytes()), end);
+    }
+
+    private double perSecond(double bytes, Position end) {
+        return 1_000 * bytes / (double) (end.atMillis - periodStart.atMillis);
+    }
+
+    private boolean wouldHelp(Rates latest) {
+        boolean gainsAlone = latest.applied - latest.chosen > GAIN_MIN * latest.applied;
+        boolean gainsAtHalfLoad = 2 * latest.applied > latest.chosen;
+        return !gainsAlone && gainsAtHalfLoad && load.isSaturated() && load.latencyMillis() <= LATENCY_MILLIS_MAX;
     }
 
     /**
@@ -144,41 +170,45 @@ final class CatchUpBrake {
      * @param hasWaitingCommands whether commands wait for a slot
      */
     boolean holdsSlots(long applied, long knownChosen, BooleanSupplier hasWaitingCommands, long nowMillis) {
-        if (load.observe(applied, knownChosen, nowMillis)) {
-            busyUntilMillis = nowMillis;
-        }
+        load.observe(applied, knownChosen, nowMillis);
         if (isEngaged() && nowMillis - progressMillis >= HANGING_PERIODS * periodMillis) {
-            giveUp();
+            giveUp(nowMillis);
         }
         if (!isEngaged()) {
             return false;
         }
-        if (nowMillis - cycleBeganMillis >= Math.min(2 * (busyUntilMillis - cycleBeganMillis), cycleMillisMax)) {
+        if (nowMillis - cycleBeganMillis >= Math.min(2 * (load.busyUntilMillis() - cycleBeganMillis), cycleMillisMax)) {
             beginCycle(nowMillis);
-        } else if (isOpen) {
-            isOpen = hasWaitingCommands.getAsBoolean();
+        } else if (admitsCommands) {
+            admitsCommands = hasWaitingCommands.getAsBoolean();
         }
-        return !isOpen;
+        return !admitsCommands;
     }
 
     boolean isEngaged() {
         return cycleMillisMax > 0;
     }
 
+    /** Returns the rates of the last period. Returns null before its end, and during the first snapshot transfer. */
+    @Nullable
+    Rates rates() {
+        return rates;
+    }
+
     /** Returns how long the brake can hold a write, or 0. */
     long delayMillis() {
-        return cycleMillisMax;
+        return isEngaged() ? cycleMillisMax + tickMillis : 0;
     }
 
     private void beginCycle(long nowMillis) {
         cycleBeganMillis = nowMillis;
-        busyUntilMillis = nowMillis;
-        isOpen = true;
+        admitsCommands = true;
     }
 
-    private void giveUp() {
+    private void giveUp(long nowMillis) {
         cycleMillisMax = 0;
         doublings = Math.min(DOUBLINGS_MAX, doublings + 1);
+        nextAttemptMillis = nowMillis + (periodMillis << doublings);
         load.reset();
     }
 }

@@ -33,7 +33,7 @@ final class FutureVoters {
 
     private record Request(Membership next, long atMillis) {}
 
-    private record Awaited(MemberId member, CatchUpBrake brake, LagTrend trend) {}
+    private record Awaited(MemberId member, CatchUpBrake brake) {}
 
     private final MemberStates states;
     private final ApplyFeed feed;
@@ -47,7 +47,7 @@ final class FutureVoters {
     private @Nullable Request request;
     private @Nullable Awaited awaited;
     private long awaitedUntilMillis;
-    private @Nullable SlowJoin slowJoin;
+    private long awaitedLag;
 
     FutureVoters(MemberStates states, DriverParts parts) {
         this.states = states;
@@ -92,7 +92,7 @@ final class FutureVoters {
         long nowMillis = clock.iterationMillis();
         if (awaited == null && isLagging) {
             var brake = new CatchUpBrake(timing, applied, feed.logEnd(), nowMillis);
-            awaited = new Awaited(member, brake, new LagTrend());
+            awaited = new Awaited(member, brake);
         }
         if (awaited == null || !awaited.member.equals(member)) {
             return;
@@ -100,15 +100,9 @@ final class FutureVoters {
         awaitedUntilMillis = request.atMillis + REQUEST_TIMEOUTS * timing.electionTimeoutMaxMillis();
         if (progress.snapshotBytes() > 0) {
             awaited.brake.onFetching(applied);
-            awaited.trend.reset(); // Even a fast node falls behind during a transfer.
         }
         awaited.brake.onReport(applied, feed.logEnd(), isLagging, nowMillis);
-        long lag = Math.max(0, feed.knownChosen() - applied);
-        String verdict =
-                awaited.trend.describe(new LagTrend.LagSample(member.node(), lag, feed.knownChosen(), nowMillis));
-        slowJoin = verdict.isEmpty() && !awaited.brake.isEngaged()
-                ? null
-                : new SlowJoin(member.node(), lag, verdict, awaited.brake.delayMillis());
+        awaitedLag = Math.max(0, feed.knownChosen() - applied);
         if (!isLagging && !awaited.brake.isEngaged()) {
             awaited = null;
         }
@@ -130,7 +124,12 @@ final class FutureVoters {
     /** Returns the state of the awaited node, or null if it catches up by itself. */
     @Nullable
     SlowJoin slowJoin() {
-        return awaited == null ? null : slowJoin;
+        CatchUpBrake.Rates rates = awaited == null ? null : awaited.brake.rates();
+        if (awaited == null || rates == null || (rates.showGain() && !awaited.brake.isEngaged())) {
+            return null;
+        }
+        return new SlowJoin(
+                awaited.member.node(), awaitedLag, rates.applied(), rates.chosen(), awaited.brake.delayMillis());
     }
 
     /** Whether {@link #holdsSlots} must be called at each tick. */

@@ -48,6 +48,7 @@ public final class EventReporter {
     private long refusalLoggedMillis = Long.MIN_VALUE;
     private boolean loggedReady;
     private boolean closing;
+    private boolean isLeading;
     private DiskStatus loggedDisk = DiskStatus.HEALTHY;
     private long stalledSlot;
     private long stallLoggedMillis;
@@ -308,7 +309,14 @@ public final class EventReporter {
     }
 
     private void logLeader(Ballot leader, boolean leadsHere) {
-        if (!leadsHere && leader.owner().node().toString().equals(node)) {
+        boolean hasLostLeadership = isLeading && leader.isNone();
+        isLeading = leadsHere;
+        if (hasLostLeadership) {
+            routine.log(
+                    "{}: knows no leader, and no longer leads. Either the voters have changed, or no"
+                            + " quorum has answered in time, or another member has begun an election",
+                    node);
+        } else if (!leadsHere && leader.owner().node().toString().equals(node)) {
             routine.log("{}: transfers leadership and takes no commands", node);
         } else if (leadsHere) {
             routine.log("{}: leads at ballot {}", node, leader);

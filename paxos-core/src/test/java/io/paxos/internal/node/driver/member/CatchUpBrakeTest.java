@@ -3,6 +3,7 @@ package io.paxos.internal.node.driver.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.node.driver.state.SlotSizes.LogEnd;
@@ -29,9 +30,15 @@ class CatchUpBrakeTest {
         }
     }
 
+    /** @param speed the share of the chosen slots that the node applies */
+    private void runPeriod(long intervalMillis, long applyMillis, double speed) {
+        long before = chosen.slot();
+        runLeader(intervalMillis, applyMillis);
+        reportApplied((long) (speed * (double) (chosen.slot() - before)));
+    }
+
     private void engage(long applyMillis) {
-        runLeader(applyMillis, applyMillis);
-        reportApplied(1);
+        runPeriod(applyMillis, applyMillis, 1);
     }
 
     private void reportApplied(long slots) {
@@ -53,20 +60,44 @@ class CatchUpBrakeTest {
     @ParameterizedTest
     @CsvSource({"74, false", "76, true"})
     void onlyASaturatedLeaderBrakes(long busyPercent, boolean isEngaged) {
-        runLeader(100, busyPercent);
-        reportApplied(1);
+        runPeriod(100, busyPercent, 1);
         assertEquals(isEngaged, brake.isEngaged());
     }
 
     @ParameterizedTest
+    @CsvSource({"0.45, false", "0.55, true", "1.3, true", "1.4, false"})
+    void brakeServesOnlyANodeThatNeedsItAndCanProfit(double speed, boolean isEngaged) {
+        runPeriod(20, 20, speed);
+        assertEquals(isEngaged, brake.isEngaged());
+    }
+
+    @Test
+    void nextAttemptWaitsForTwoPeriods() {
+        engage(20);
+        runPeriod(20, 20, 1);
+        runPeriod(20, 20, 1);
+        assertFalse(brake.isEngaged());
+
+        runPeriod(20, 20, 1);
+        assertTrue(brake.isEngaged());
+    }
+
+    @Test
+    void ratesAreBytesPerSecond() {
+        assertNull(brake.rates());
+        runPeriod(20, 20, 0.2);
+        assertEquals(new CatchUpBrake.Rates(10 * SLOT_BYTES, 50 * SLOT_BYTES), brake.rates());
+    }
+
+    @ParameterizedTest
     @CsvSource({"20, 40", "500, 1000", "1500, 2000"})
-    void cycleIsBoundedByTheEarlierLatency(long latencyMillis, long delayMillis) {
+    void cycleIsBoundedByTheEarlierLatency(long latencyMillis, long cycleMillis) {
         engage(latencyMillis);
 
-        assertEquals(delayMillis, brake.delayMillis());
+        assertEquals(cycleMillis + Timing.DEFAULT.tickMillis(), brake.delayMillis());
         assertTrue(holds(true, false, 1));
-        assertTrue(holds(true, true, delayMillis - 1));
-        assertFalse(holds(true, true, delayMillis));
+        assertTrue(holds(true, true, cycleMillis - 1));
+        assertFalse(holds(true, true, cycleMillis));
     }
 
     @Test

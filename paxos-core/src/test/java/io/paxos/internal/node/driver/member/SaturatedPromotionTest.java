@@ -158,7 +158,7 @@ class SaturatedPromotionTest {
 
         var unusedShare = runLoad(12 * PERIOD_MILLIS);
 
-        long cycleMillis = beforeMillis + Math.min(beforeMillis, CatchUpBrake.IDLE_MILLIS_MAX);
+        long cycleMillis = beforeMillis + Math.min(beforeMillis, CatchUpBrake.EXTENSION_MILLIS_MAX);
         assertTrue(longestWaitMillis <= beforeMillis + cycleMillis, beforeMillis + " ms became " + longestWaitMillis);
         assertFalse(isPromoted());
     }
@@ -187,7 +187,7 @@ class SaturatedPromotionTest {
 
         assertEquals(2 * 8 * APPLY_MILLIS, (double) slowJoin().delayMillis(), 2 * APPLY_MILLIS);
         String reason = slowJoin().describe();
-        assertTrue(reason.matches("n4 waits for its vote: it is \\d+ slots behind. Writes take up to .*"), reason);
+        assertTrue(reason.matches("n4 waits for its vote, .* The leader holds writes for up to \\d+ ms .*"), reason);
 
         runUntilPromoted();
         var unusedShare = runLoad(TIMEOUT_MILLIS);
@@ -213,10 +213,10 @@ class SaturatedPromotionTest {
         String detail = "n4 is 262 slots behind, and cannot keep up: it applies 1.0 slots per second, but needs more"
                 + " than 14.3. Lower the load, or use a faster machine";
         assertEquals(List.of(new ChangeOutcome.Open(ChangeOutcome.Reason.NOT_CAUGHT_UP, detail)), outcomes);
-        assertEquals(
-                "n4 waits for its vote: it is 263 slots behind, and cannot keep up: it applies 1.1 slots per second, but"
-                        + " needs more than 14.0. Lower the load, or use a faster machine",
-                slowJoin().describe());
+        String reason = slowJoin().describe();
+        assertTrue(
+                reason.matches("n4 .* applies \\d\\d bytes per second, .* grows by \\d{3}, so it cannot keep up.*"),
+                reason);
     }
 
     @Test
@@ -261,13 +261,14 @@ class SaturatedPromotionTest {
     }
 
     @Test
-    void learnerThatNeedsASecondSnapshotSlowsTheLeader() {
+    void onlyASecondSnapshotIsReported() {
         requestPromotion(leader, PATIENCE_MILLIS);
         imitateTransfer();
+        assertNull(slowJoin());
+
         var unusedShare = runLoad(TIMEOUT_MILLIS);
         imitateTransfer();
-
-        assertEquals(0.5, runLoad(PERIOD_MILLIS), 0.15);
+        assertEquals(0, slowJoin().appliedBytesPerSecond());
     }
 
     @Test
@@ -276,6 +277,7 @@ class SaturatedPromotionTest {
         requestPromotion(leader, PATIENCE_MILLIS);
 
         assertFullSpeed(4 * PERIOD_MILLIS);
+        assertTrue(slowJoin().describe().endsWith("It has applied nothing recently: check its health"));
     }
 
     @Test
@@ -306,7 +308,7 @@ class SaturatedPromotionTest {
     }
 
     @Test
-    void leaderDoesNotRestAfterAStall() {
+    void stallCausesNoLongerHold() {
         engageBrake(PATIENCE_MILLIS);
         cluster.nodes.forEach(node -> node.applyStuck = true);
         var unusedStall = runLoad(2 * PERIOD_MILLIS);
@@ -316,11 +318,11 @@ class SaturatedPromotionTest {
     }
 
     @Test
-    void learnerThatIsFarTooSlowCostsTheLeaderLittle() {
+    void learnerThatIsFarTooSlowDoesNotSlowTheLeader() {
         learner.applyMillis = 5 * APPLY_MILLIS;
         requestPromotion(leader, PATIENCE_MILLIS);
 
-        assertEquals(1, runLoad(30 * PERIOD_MILLIS), 0.1);
+        assertFullSpeed(10 * PERIOD_MILLIS);
         assertFalse(isPromoted());
     }
 }

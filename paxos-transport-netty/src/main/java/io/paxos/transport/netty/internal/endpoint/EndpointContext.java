@@ -4,7 +4,7 @@ package io.paxos.transport.netty.internal.endpoint;
 import io.paxos.ClientGateway;
 import io.paxos.HostGateway;
 import io.paxos.LogReader;
-import io.paxos.internal.base.Preloading;
+import io.paxos.internal.base.ClassPreloader;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionTable;
 import io.paxos.transport.netty.internal.connect.Address;
@@ -72,7 +72,7 @@ public final class EndpointContext {
             boolean logReads,
             @Nullable EndpointGuard guard) {
         // A follower serves its first commands when the sessions of the lost leader move to it.
-        Preloading.of(
+        ClassPreloader.load(
                 ClientMessage.class,
                 EndpointSessions.class,
                 EndpointSession.class,

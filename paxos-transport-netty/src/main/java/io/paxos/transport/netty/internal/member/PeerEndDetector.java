@@ -9,7 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.util.ReferenceCountUtil;
-import io.paxos.internal.base.Preloading;
+import io.paxos.internal.base.ClassPreloader;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.netty.internal.connect.Connector;
 import io.paxos.transport.netty.internal.connect.FailureText;
@@ -51,7 +51,7 @@ final class PeerEndDetector {
     private static final long OPEN_MILLIS_MAX = 100;
 
     static {
-        Preloading.of(PeerEndDetector.class, InboundConnection.class, FailureText.class);
+        ClassPreloader.load(PeerEndDetector.class, InboundConnection.class, FailureText.class);
     }
 
     private record Suspect(HandshakeInfo process, InetSocketAddress address) {}
@@ -71,7 +71,7 @@ final class PeerEndDetector {
     private long generation;
 
     /** The process of the last inbound connection, until its end is reported. */
-    private final AtomicReference<@Nullable HandshakeInfo> unreported = new AtomicReference<>();
+    private final AtomicReference<@Nullable HandshakeInfo> lastHello = new AtomicReference<>();
 
     PeerEndDetector(TransportContext local, EventLoop loop) {
         this.local = local;
@@ -80,8 +80,9 @@ final class PeerEndDetector {
 
     /** Runs on the loop of the inbound connection, so that the report precedes the frames of the new process. */
     void onHello(HandshakeInfo hello) {
-        HandshakeInfo earlier = unreported.getAndSet(hello);
+        HandshakeInfo earlier = lastHello.getAndSet(hello);
         if (earlier != null && earlier.self().equals(hello.self()) && earlier.boot() < hello.boot()) {
+            LOG.info("{}: {} has ended; its next process has connected", local.nodeName(), earlier);
             report(earlier);
         }
     }
@@ -148,7 +149,7 @@ final class PeerEndDetector {
             } else if (generation == ofGeneration) {
                 HandshakeInfo process = target.process;
                 LOG.info("{}: {} has ended; {} refuses connections", local.nodeName(), process, target.address);
-                unreported.set(null);
+                lastHello.updateAndGet(last -> last != null && last.boot() > process.boot() ? last : null);
                 report(process);
             }
         }

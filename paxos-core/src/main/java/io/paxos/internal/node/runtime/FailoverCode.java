@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
-import io.paxos.internal.base.Preloading;
+import io.paxos.internal.base.ClassPreloader;
 import io.paxos.internal.base.admission.CommandRules;
 import io.paxos.internal.node.client.SessionAdmission;
 import io.paxos.internal.node.runtime.report.SessionMeter;
@@ -10,16 +10,16 @@ import io.paxos.internal.node.work.ElectionRehearsal;
 import io.paxos.internal.protocol.Notice;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Loads and links the code of a failover, once per process. Thread-safe. */
-final class FailoverPreparation {
+/** The code that a failover needs. A process loads and links it once, at the start of its first node. Thread-safe. */
+final class FailoverCode {
     private static final AtomicBoolean HAS_BEGUN = new AtomicBoolean();
 
-    private FailoverPreparation() {}
+    private FailoverCode() {}
 
-    static void runOnce() {
+    static void prepareOnce() {
         if (!HAS_BEGUN.getAndSet(true)) {
             var unused = ElectionRehearsal.play();
-            Preloading.of(
+            ClassPreloader.load(
                     Notice.class, CommandRules.class, ClientSessions.class, SessionMeter.class, SessionAdmission.class);
         }
     }
