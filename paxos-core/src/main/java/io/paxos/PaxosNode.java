@@ -498,8 +498,8 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *
      * <p>A new member first fetches the state. Its {@link NodeStatus#snapshotProgress()} shows how far it is. The
      * transfer slows down while the sender or the receiver writes its log slowly. If the state machines are saturated,
-     * the leader may delay writes, to about twice their latency. A member that is still too slow waits for its vote, and
-     * the leader's health reports that. If this node stops meanwhile, submit the same change through another member.
+     * the leader may delay writes, to about twice their latency. A member that is still too slow waits for its vote,
+     * and the leader's health reports that. If this node stops meanwhile, submit the same change through another one.
      *
      * @param timeout 1 ms to 1 day. It includes the time in which new voters catch up
      * @return a future that never fails. It completes on the {@link NodeBuilder#completionExecutor}
