@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member joins real nodes whose state machines are saturated. */
 @Tag("slow")
 class SlowJoinTest {
-    private static final int CLIENTS = 8;
+    private static final int CLIENTS = 32;
 
     private final AtomicInteger answers = new AtomicInteger();
     private volatile boolean isLoaded = true;
@@ -62,8 +62,8 @@ class SlowJoinTest {
             for (int i = 0; i < CLIENTS; i++) {
                 keepWriting(leader);
             }
-            cluster.await("the log has some work", () -> answers.get() >= 100);
-            var slower = new Sleeper(24);
+            cluster.await("the log has some work", () -> answers.get() >= 300);
+            var slower = new Sleeper(27);
             cluster.start(4, slower, node -> {});
             var change = MembershipChange.from(leader.status().membership()).add(new NodeId(4));
             CompletableFuture<MembershipOutcome> outcome = leader.changeMembership(change, Duration.ofMinutes(2));

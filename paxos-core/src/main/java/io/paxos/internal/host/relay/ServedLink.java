@@ -182,15 +182,15 @@ final class ServedLink {
 
         @Override
         public void results(List<SessionResult> results) {
-            AnswerLimit limit = replica.answerLimit();
             List<SessionResult> message = new ArrayList<>();
             long bytes = 0;
             for (SessionResult result : results) {
-                SessionResult kept = limit.mustDrop(result.result().length) ? result.withoutBytes() : result;
+                SessionResult kept = withinLimit(result);
                 if (!message.isEmpty() && bytes + kept.result().length > RESULTS_BYTES_MAX) {
                     send(message, bytes);
                     message = new ArrayList<>();
                     bytes = 0;
+                    kept = withinLimit(kept); // The sent message has used a part of the limit.
                 }
                 message.add(kept);
                 bytes += kept.result().length;
@@ -198,6 +198,10 @@ final class ServedLink {
             if (!message.isEmpty()) {
                 send(message, bytes);
             }
+        }
+
+        private SessionResult withinLimit(SessionResult result) {
+            return replica.answerLimit().mustDrop(result.result().length) ? result.withoutBytes() : result;
         }
 
         private void send(List<SessionResult> results, long bytes) {

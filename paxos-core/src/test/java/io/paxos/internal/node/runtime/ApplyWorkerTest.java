@@ -147,6 +147,8 @@ class ApplyWorkerTest {
         machine.quick = false;
         gatherMillis = TimeUnit.HOURS.toMillis(1);
         start();
+        eventually("slot 1 is applied", () -> applyWorker.sessionCount() == 1);
+        awaitIdleAfter(0);
         applyWorker.enqueue(List.of(slot(2, 0)), false);
         awaitIdleAfter(1);
     }

@@ -58,6 +58,10 @@ final class CatchUpBrake {
         boolean showGain() {
             return applied > chosen;
         }
+
+        boolean showClearGain() {
+            return applied - chosen > GAIN_MIN * applied;
+        }
     }
 
     private record Position(long applied, LogEnd chosen, long atMillis) {}
@@ -102,6 +106,7 @@ final class CatchUpBrake {
     void onFetching(long applied) {
         if (firstTransfer != FirstTransfer.APPLIED) {
             rates = null;
+            cycleMillisMax = 0;
             firstTransfer = FirstTransfer.IN_PROGRESS;
             lastApplied = applied; // Progress in its old log does not end the transfer.
         }
@@ -158,9 +163,11 @@ final class CatchUpBrake {
     }
 
     private boolean wouldHelp(Rates latest) {
-        boolean gainsAlone = latest.applied - latest.chosen > GAIN_MIN * latest.applied;
         boolean gainsAtHalfLoad = 2 * latest.applied > latest.chosen;
-        return !gainsAlone && gainsAtHalfLoad && load.isSaturated() && load.latencyMillis() <= LATENCY_MILLIS_MAX;
+        return !latest.showClearGain()
+                && gainsAtHalfLoad
+                && load.isSaturated()
+                && load.latencyMillis() <= LATENCY_MILLIS_MAX;
     }
 
     /**

@@ -125,7 +125,7 @@ final class FutureVoters {
     @Nullable
     SlowJoin slowJoin() {
         CatchUpBrake.Rates rates = awaited == null ? null : awaited.brake.rates();
-        if (awaited == null || rates == null || (rates.showGain() && !awaited.brake.isEngaged())) {
+        if (awaited == null || rates == null || (rates.showClearGain() && !awaited.brake.isEngaged())) {
             return null;
         }
         return new SlowJoin(

@@ -5,10 +5,10 @@ import io.paxos.model.NodeId;
 import java.util.Locale;
 
 /**
- * A future voter that cannot keep up, or for which the leader delays the writes.
+ * A future voter that hardly gains on the log, or for which the leader delays the writes.
  *
  * @param lag the number of chosen slots that it has not applied
- * @param appliedBytesPerSecond how fast it has recently applied the log
+ * @param appliedBytesPerSecond how fast it has recently applied the log; an estimate, from sampled sizes of slots
  * @param chosenBytesPerSecond how fast the log has grown in that time
  * @param delayMillis how long the leader can hold a write, or 0
  */
@@ -17,16 +17,21 @@ public record SlowJoin(
 
     public String describe() {
         String behind = String.format(Locale.ROOT, "%s waits for its vote, and is %,d slots behind. ", node, lag);
+        String hold = delayMillis == 0 ? "" : ". The leader holds writes for up to " + delayMillis + " ms to help it";
+        return behind + describeRates() + hold;
+    }
+
+    private String describeRates() {
         if (appliedBytesPerSecond == 0) {
-            return behind + "It has applied nothing recently: check its health";
+            return "It has applied nothing recently: it fetches another snapshot, or its state machine hangs";
         }
         String rates = String.format(
                 Locale.ROOT,
-                "It applies %,.0f bytes per second, and the log grows by %,.0f",
+                "It applies about %,.0f bytes per second, and the log grows by %,.0f",
                 appliedBytesPerSecond,
                 chosenBytesPerSecond);
-        return delayMillis == 0
-                ? behind + rates + ", so it cannot keep up. Lower the load, or use a faster machine"
-                : behind + rates + ". The leader holds writes for up to " + delayMillis + " ms to help it";
+        return delayMillis > 0 || appliedBytesPerSecond > chosenBytesPerSecond
+                ? rates
+                : rates + ", so it cannot keep up. Lower the load, or use a faster machine";
     }
 }

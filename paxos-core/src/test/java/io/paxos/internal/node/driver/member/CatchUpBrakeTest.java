@@ -83,6 +83,16 @@ class CatchUpBrakeTest {
     }
 
     @Test
+    void firstTransferReleasesTheBrake() {
+        engage(20);
+
+        brake.onFetching(applied);
+
+        assertFalse(brake.isEngaged());
+        assertNull(brake.rates());
+    }
+
+    @Test
     void ratesAreBytesPerSecond() {
         assertNull(brake.rates());
         runPeriod(20, 20, 0.2);

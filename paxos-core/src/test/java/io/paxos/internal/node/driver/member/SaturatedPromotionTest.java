@@ -215,7 +215,7 @@ class SaturatedPromotionTest {
         assertEquals(List.of(new ChangeOutcome.Open(ChangeOutcome.Reason.NOT_CAUGHT_UP, detail)), outcomes);
         String reason = slowJoin().describe();
         assertTrue(
-                reason.matches("n4 .* applies \\d\\d bytes per second, .* grows by \\d{3}, so it cannot keep up.*"),
+                reason.matches("n4 .* about \\d\\d bytes per second, .* grows by \\d{3}, so it cannot keep up.*"),
                 reason);
     }
 
@@ -277,7 +277,7 @@ class SaturatedPromotionTest {
         requestPromotion(leader, PATIENCE_MILLIS);
 
         assertFullSpeed(4 * PERIOD_MILLIS);
-        assertTrue(slowJoin().describe().endsWith("It has applied nothing recently: check its health"));
+        assertTrue(slowJoin().describe().endsWith("or its state machine hangs"));
     }
 
     @Test
