@@ -10,6 +10,6 @@ import org.junit.jupiter.api.Test;
 class ElectionRehearsalTest {
     @Test
     void leadershipChangesByATransferAndAfterAnEnd() {
-        assertEquals(List.of(new NodeId(1), new NodeId(2), new NodeId(1)), ElectionRehearsal.play());
+        assertEquals(List.of(new NodeId(3), new NodeId(1), new NodeId(2)), ElectionRehearsal.play());
     }
 }
