@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.store;
 
+import io.paxos.internal.store.CapturableMap;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

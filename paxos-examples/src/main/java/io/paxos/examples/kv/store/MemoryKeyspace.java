@@ -2,6 +2,7 @@
 package io.paxos.examples.kv.store;
 
 import io.paxos.Snapshot;
+import io.paxos.internal.store.CapturableMap;
 import io.paxos.model.HashSlotRange;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.kv.store;
+package io.paxos.internal.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -150,6 +152,51 @@ class CapturableMapTest {
             assertArrayEquals(key(i), map.remove(key(i)));
         }
         assertEquals(0, map.size());
+    }
+
+    @Test
+    void viewsKeepTheirEntriesWhileOthersAreReleased() {
+        var random = new SplittableRandom(1);
+        var map = new CapturableMap();
+        TreeMap<byte[], byte[]> plain = new TreeMap<>(Arrays::compareUnsigned);
+        List<Map.Entry<CapturableMap.View, TreeMap<byte[], byte[]>>> open = new ArrayList<>();
+        for (int round = 0; round < 300; round++) {
+            for (int i = 0; i < 100; i++) {
+                byte[] key = drawKey(random);
+                if (random.nextInt(300) < round) {
+                    assertSame(plain.remove(key), map.remove(key));
+                } else {
+                    assertSame(plain.put(key, key), map.put(key, key));
+                }
+            }
+            assertRange(plain, map, drawKey(random), drawKey(random));
+            open.add(Map.entry(map.view(), new TreeMap<>(plain)));
+            open.forEach(each -> assertLookups(each.getValue(), each.getKey(), random));
+            while (!open.isEmpty() && random.nextInt(open.size() + 1) > 0) {
+                map.release(open.remove(random.nextInt(open.size())).getKey());
+            }
+        }
+    }
+
+    private static byte[] drawKey(SplittableRandom random) {
+        return new byte[] {(byte) random.nextInt(256), (byte) random.nextInt(40)};
+    }
+
+    private static void assertLookups(
+            NavigableMap<byte[], byte[]> plain, CapturableMap.View view, SplittableRandom random) {
+        for (int i = 0; i < 100; i++) {
+            byte[] key = drawKey(random);
+            assertSame(plain.get(key), view.get(key));
+            assertEquals(plain.ceilingEntry(key), view.ceiling(key));
+            assertEquals(plain.lowerEntry(key), view.lower(key));
+        }
+    }
+
+    private static void assertRange(NavigableMap<byte[], byte[]> plain, CapturableMap map, byte[] from, byte[] to) {
+        List<byte[]> visited = new ArrayList<>();
+        map.visitRange(from, to, (key, value) -> visited.add(value));
+        boolean isEmpty = Arrays.compareUnsigned(from, to) >= 0;
+        assertEquals(isEmpty ? List.of() : List.copyOf(plain.subMap(from, to).values()), visited);
     }
 
     @Test

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.kv.store;
+package io.paxos.internal.store;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node of the B+ tree in {@link CapturableMap}: up to {@link #CAPACITY} ascending keys, each with an item. In a leaf,
@@ -21,12 +24,15 @@ final class MapNode {
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     final boolean leaf;
-    private final long generation;
-    private final byte[][] keys;
-    private final long[] heads;
+    final long generation;
+    private byte[][] keys;
+    private long[] heads;
     private final Object[] items;
     private int count;
     private int prefixBytes;
+
+    /** Whether the keys and heads belong to an older node too. Most changes replace only an item. */
+    private boolean sharesKeys;
 
     /** Creates an empty node. */
     MapNode(boolean leaf, long generation) {
@@ -41,12 +47,10 @@ final class MapNode {
         this.items = items;
     }
 
-    /** Returns this node if the given generation has created it, and otherwise a copy that may be changed. */
-    MapNode writableIn(long currentGeneration) {
-        if (generation == currentGeneration) {
-            return this;
-        }
-        MapNode copy = new MapNode(leaf, currentGeneration, keys.clone(), heads.clone(), items.clone());
+    /** Returns a copy that may be changed. This node must never change again. */
+    MapNode copyIn(long currentGeneration) {
+        MapNode copy = new MapNode(leaf, currentGeneration, keys, heads, items.clone());
+        copy.sharesKeys = true;
         copy.count = count;
         copy.prefixBytes = prefixBytes;
         return copy;
@@ -98,6 +102,43 @@ final class MapNode {
         return found >= 0 ? found : Math.max(0, -found - 2);
     }
 
+    /** Returns the index of the first key that is not below this one. */
+    private int ceilingIndex(byte[] key) {
+        int found = search(key);
+        return found >= 0 ? found : -found - 1;
+    }
+
+    /** Returns the first entry below this node whose key is not below the given one, or null. */
+    Map.@Nullable Entry<byte[], byte[]> ceiling(byte[] key) {
+        if (leaf) {
+            int index = ceilingIndex(key);
+            return index < count ? Map.entry(keys[index], value(index)) : null;
+        }
+        int index = childIndex(key);
+        Map.Entry<byte[], byte[]> entry = child(index).ceiling(key);
+        return entry != null || index + 1 == count ? entry : child(index + 1).ceiling(key);
+    }
+
+    /** Returns the last entry below this node whose key is below the given one, or null. */
+    Map.@Nullable Entry<byte[], byte[]> lower(byte[] key) {
+        int index = ceilingIndex(key) - 1;
+        if (index < 0) {
+            return null;
+        }
+        return leaf ? Map.entry(keys[index], value(index)) : child(index).lower(key);
+    }
+
+    /** Implements {@link CapturableMap#visitRange}. */
+    boolean visitRange(byte[] from, byte[] to, BiPredicate<byte[], byte[]> visitor) {
+        int end = ceilingIndex(to);
+        for (int i = leaf ? ceilingIndex(from) : childIndex(from); i < end; i++) {
+            if (!(leaf ? visitor.test(keys[i], value(i)) : child(i).visitRange(from, to, visitor))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private int compareWithPrefix(byte[] key) {
         return Arrays.compareUnsigned(key, 0, Math.min(prefixBytes, key.length), keys[0], 0, prefixBytes);
     }
@@ -114,7 +155,15 @@ final class MapNode {
         return head;
     }
 
-    // ---- changes, which need a node of the current generation ----
+    // ---- changes, which need a node that no capture shares ----
+
+    private void ownKeys() {
+        if (sharesKeys) {
+            keys = keys.clone();
+            heads = heads.clone();
+            sharesKeys = false;
+        }
+    }
 
     void setItem(int index, Object item) {
         items[index] = item;
@@ -122,6 +171,7 @@ final class MapNode {
 
     /** Replaces a key by one that keeps the order. */
     void setKey(int index, byte[] key) {
+        ownKeys();
         boolean keepsPrefix = count > 1 && compareWithPrefix(key) == 0;
         keys[index] = key;
         if (keepsPrefix) {
@@ -166,6 +216,7 @@ final class MapNode {
 
     /** Moves the entries from this index on, which opens a gap or overwrites the entries before them. */
     private void shift(int from, int distance) {
+        ownKeys();
         copy(this, from, this, from + distance, count - from);
         if (distance < 0) {
             Arrays.fill(keys, count + distance, count, null);

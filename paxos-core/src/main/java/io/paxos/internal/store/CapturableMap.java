@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.kv.store;
+package io.paxos.internal.store;
+
 
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -20,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * never modified. A change copies each such node on the path from the root to its key. The replaced nodes and values
  * stay in memory until the capture has been read. At worst, this doubles the memory.
  *
- * <p>One thread owns the map. Another thread may own its {@link Contents}.
+ * <p>One thread owns the map. Another thread may own its {@link Contents}, and any number may read a {@link View}.
  */
-final class CapturableMap {
+public final class CapturableMap {
 
     /** A node with fewer entries takes some from a sibling, or merges with it. The root is exempt. */
     private static final int ENTRIES_MIN = MapNode.CAPACITY / 4;
@@ -32,19 +34,19 @@ final class CapturableMap {
 
     /** Receives entries. It must not change the arrays. */
     @FunctionalInterface
-    interface Visitor {
+    public interface Visitor {
         void visit(byte[] key, byte[] value) throws IOException;
     }
 
     /** Supplies entries in key order. */
-    interface Source {
+    public interface Source {
         byte[] nextKey() throws IOException;
 
         byte[] nextValue() throws IOException;
     }
 
     /** A capture of the map. One thread can read it, once. */
-    static final class Contents {
+    public static final class Contents {
         private final int size;
         private final ArrayDeque<MapNode> unvisited = new ArrayDeque<>();
 
@@ -53,12 +55,12 @@ final class CapturableMap {
             unvisited.push(root);
         }
 
-        int size() {
+        public int size() {
             return size;
         }
 
         /** Visits all entries in key order. A second call visits none. */
-        void forEach(Visitor visitor) throws IOException {
+        public void forEach(Visitor visitor) throws IOException {
             // Nothing else here refers to a visited node, so the garbage collector can free it.
             for (MapNode node = unvisited.poll(); node != null; node = unvisited.poll()) {
                 for (int i = 0; i < node.count(); i++) {
@@ -72,16 +74,52 @@ final class CapturableMap {
         }
     }
 
+    /** A capture of the map for lookups. Thread-safe. Callers must not change the arrays that it returns. */
+    public static final class View {
+        private final CapturableMap map;
+        private final MapNode root;
+        private final long generation;
+        private final long sharedBefore;
+
+        private View(CapturableMap map) {
+            this.map = map;
+            this.root = map.root;
+            this.generation = map.generation;
+            this.sharedBefore = map.sharedGeneration;
+        }
+
+        public byte @Nullable [] get(byte[] key) {
+            return find(root, key);
+        }
+
+        /** Returns the first entry whose key is not below this one, or null. */
+        public Map.@Nullable Entry<byte[], byte[]> ceiling(byte[] key) {
+            return root.ceiling(key);
+        }
+
+        /** Returns the last entry whose key is below this one, or null. */
+        public Map.@Nullable Entry<byte[], byte[]> lower(byte[] key) {
+            return root.lower(key);
+        }
+    }
+
     private MapNode root = new MapNode(true, 0);
     private int size;
     private long generation;
 
-    int size() {
+    /** A capture may share the nodes up to this generation. */
+    private long sharedGeneration = -1;
+
+    public int size() {
         return size;
     }
 
-    byte @Nullable [] get(byte[] key) {
-        MapNode node = root;
+    public byte @Nullable [] get(byte[] key) {
+        return find(root, key);
+    }
+
+    private static byte @Nullable [] find(MapNode top, byte[] key) {
+        MapNode node = top;
         while (!node.leaf) {
             node = node.child(node.childIndex(key));
         }
@@ -90,7 +128,7 @@ final class CapturableMap {
     }
 
     /** Returns the previous value, or null. */
-    byte @Nullable [] put(byte[] key, byte[] value) {
+    public byte @Nullable [] put(byte[] key, byte[] value) {
         MapNode top = writableRoot();
         if (top.count() == MapNode.CAPACITY) {
             root = new MapNode(false, generation);
@@ -101,7 +139,7 @@ final class CapturableMap {
     }
 
     /** Returns the removed value, or null. */
-    byte @Nullable [] remove(byte[] key) {
+    public byte @Nullable [] remove(byte[] key) {
         byte[] previous = get(key);
         if (previous != null) {
             delete(writableRoot(), key);
@@ -114,7 +152,7 @@ final class CapturableMap {
     }
 
     /** Visits the entries in key order until the visitor returns false. Returns whether it accepted all of them. */
-    boolean visitWhile(BiPredicate<byte[], byte[]> visitor) {
+    public boolean visitWhile(BiPredicate<byte[], byte[]> visitor) {
         return visitWhile(root, visitor);
     }
 
@@ -127,8 +165,13 @@ final class CapturableMap {
         return true;
     }
 
+    /** Like {@link #visitWhile}, for the keys from {@code from} up to, but without, {@code to}. */
+    public boolean visitRange(byte[] from, byte[] to, BiPredicate<byte[], byte[]> visitor) {
+        return root.visitRange(from, to, visitor);
+    }
+
     /** Visits all entries in key order. */
-    void forEach(BiConsumer<byte[], byte[]> visitor) {
+    public void forEach(BiConsumer<byte[], byte[]> visitor) {
         visitWhile((key, value) -> {
             visitor.accept(key, value);
             return true;
@@ -139,7 +182,7 @@ final class CapturableMap {
      * Removes the entries whose key fails the test, and passes each to the listener. It builds a new tree in one pass,
      * which is faster than many removals.
      */
-    void retain(Predicate<byte[]> isKept, BiConsumer<byte[], byte[]> onRemoved) {
+    public void retain(Predicate<byte[]> isKept, BiConsumer<byte[], byte[]> onRemoved) {
         List<MapNode> leaves = new ArrayList<>(List.of(new MapNode(true, generation)));
         forEach((key, value) -> {
             if (!isKept.test(key)) {
@@ -157,15 +200,29 @@ final class CapturableMap {
         root = rootOf(leaves);
     }
 
-    void clear() {
+    public void clear() {
         root = new MapNode(true, generation);
         size = 0;
     }
 
     /** Captures the current entries in constant time. */
-    Contents capture() {
-        generation++;
+    public Contents capture() {
+        sharedGeneration = generation++;
         return new Contents(root, size);
+    }
+
+    /** Captures the current entries in constant time. */
+    public View view() {
+        View view = new View(this);
+        sharedGeneration = generation++;
+        return view;
+    }
+
+    /** Declares that no thread reads the view any more. For the newest capture, that saves later copies. */
+    public void release(View view) {
+        if (view.map == this && view.generation == sharedGeneration) {
+            sharedGeneration = view.sharedBefore;
+        }
     }
 
     /**
@@ -173,7 +230,7 @@ final class CapturableMap {
      *
      * @throws IOException if the keys do not ascend or the source fails; the map is then unchanged
      */
-    void restore(int entries, Source source) throws IOException {
+    public void restore(int entries, Source source) throws IOException {
         root = rootOf(readLeaves(entries, source));
         size = entries;
     }
@@ -226,15 +283,19 @@ final class CapturableMap {
 
     // ---- the tree ---------------------------------------------------------------------------------------------
 
+    private MapNode writable(MapNode node) {
+        return node.generation > sharedGeneration ? node : node.copyIn(generation);
+    }
+
     private MapNode writableRoot() {
-        root = root.writableIn(generation);
+        root = writable(root);
         return root;
     }
 
     /** Stores only a new copy, because each store into an old object is work for the garbage collector. */
     private MapNode writableChild(MapNode parent, int index) {
         MapNode child = parent.child(index);
-        MapNode writable = child.writableIn(generation);
+        MapNode writable = writable(child);
         if (writable != child) {
             parent.setItem(index, writable);
         }
