@@ -60,6 +60,8 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <rocksdb.classifier/>
     <sqlite.version>3.54.1.0</sqlite.version>
+    <jackson3.version>3.1.8</jackson3.version>
+    <jackson2.version>2.21.9</jackson2.version>
     <!-- Optional for the library. It is compiled against the older Spring Boot, and the examples test the newer. -->
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot.version>4.2.0</spring-boot.version>

@@ -284,6 +284,25 @@
                   <version>${sqlite.version}</version>
                   <destFileName>sqlite-jdbc.jar</destFileName>
                 </artifactItem>
+                <!-- Only the example of tables needs Jackson. -->
+                <artifactItem>
+                  <groupId>tools.jackson.core</groupId>
+                  <artifactId>jackson-databind</artifactId>
+                  <version>${jackson3.version}</version>
+                  <outputDirectory>${project.build.directory}/jackson</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>tools.jackson.core</groupId>
+                  <artifactId>jackson-core</artifactId>
+                  <version>${jackson3.version}</version>
+                  <outputDirectory>${project.build.directory}/jackson</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-annotations</artifactId>
+                  <version>2.21</version>
+                  <outputDirectory>${project.build.directory}/jackson</outputDirectory>
+                </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
@@ -377,6 +396,31 @@
                   <groupId>io.opentelemetry</groupId>
                   <artifactId>opentelemetry-context</artifactId>
                   <version>1.0.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>tools.jackson.core</groupId>
+                  <artifactId>jackson-databind</artifactId>
+                  <version>3.0.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>tools.jackson.core</groupId>
+                  <artifactId>jackson-core</artifactId>
+                  <version>3.0.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-databind</artifactId>
+                  <version>2.15.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-core</artifactId>
+                  <version>2.15.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-annotations</artifactId>
+                  <version>2.20</version>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/oldest</outputDirectory>

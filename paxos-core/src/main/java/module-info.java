@@ -25,6 +25,9 @@ module io.paxos {
     requires static rocksdbjni;
     // Optional: only the JVMs that StateMachineCheck starts use it.
     requires static java.instrument;
+    // Optional: only tables of JSON use one of these two.
+    requires static tools.jackson.databind;
+    requires static com.fasterxml.jackson.databind;
     requires static org.jspecify;
 
     exports io.paxos;
@@ -43,6 +46,7 @@ module io.paxos {
     exports io.paxos.simulation.trace;
     exports io.paxos.snapshot;
     exports io.paxos.sqlite;
+    exports io.paxos.tables;
     exports io.paxos.testing;
     exports io.paxos.transaction;
     exports io.paxos.transport;

@@ -847,6 +847,8 @@ public final class NodeBuilder {
      *     {@link #rejoin}
      */
     public PaxosNode start() {
-        return new PaxosNode(LocalNode.start(NodeConfiguration.check(this)));
+        PaxosNode node = new PaxosNode(LocalNode.start(NodeConfiguration.check(this)));
+        node.local.introduceToMachine(node);
+        return node;
     }
 }

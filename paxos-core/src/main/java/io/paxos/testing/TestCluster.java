@@ -11,6 +11,7 @@ import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.jvm.UsedMachines;
 import io.paxos.model.NodeId;
+import io.paxos.tables.TableMachine;
 import io.paxos.transport.InProcessNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +45,8 @@ import java.util.stream.Stream;
  * <p>A wait that reaches its {@linkplain TestClusterBuilder#timeout limit} throws an {@link AssertionError} with each
  * node's status. Each start creates a new {@link PaxosNode} and a new state machine. Methods that take a node also
  * accept one from an earlier start. One thread at a time may change the cluster.
+ *
+ * <p>With a {@link TableMachine}, the function of each update runs at least twice, which reveals its side effects.
  *
  * @param <M> the state machine
  */
@@ -174,6 +177,9 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
         more.accept(builder);
         if (machine.getClass().isHidden()) {
             UsedMachines.forget(machine); // Tests share a lambda to observe all nodes.
+        }
+        if (machine instanceof TableMachine tables) {
+            tables.runFunctionsTwice();
         }
         PaxosNode node = builder.start();
         started.put(id, new StartedNode<>(node, machine));

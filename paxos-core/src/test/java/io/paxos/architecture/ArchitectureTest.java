@@ -163,6 +163,10 @@ class ArchitectureTest {
                         "sqlite",
                         "org.sqlite..",
                         "sqlite",
+                        "tools.jackson..",
+                        "internal.tables.codec",
+                        "com.fasterxml..",
+                        "internal.tables.codec",
                         "org.rocksdb..",
                         "internal.store.rocksdb")
                 .forEach((dependency, layer) -> noClasses()

@@ -75,7 +75,8 @@ final class LayerRules {
         return classes()
                 .that(areOutside(
                         "the runtime",
-                        LayerTable.names("node.runtime host.runtime node.callback simulation.wallclock testing")))
+                        LayerTable.names(
+                                "node.runtime host.runtime tables.runtime node.callback simulation.wallclock testing")))
                 .should(BannedApis.useNone(BannedApis.NEW_THREADS, BannedApis.CLOCKS))
                 .allowEmptyShould(true);
     }

@@ -33,6 +33,8 @@ import java.util.stream.Stream;
  *   <li>{@code host} uses {@code snapshot} to check the files of a dormant replica.
  *   <li>{@code host.link} uses {@code node.driver} to read the state of each replica.
  *   <li>{@code host.relay} uses {@code node.apply} and {@code node.work} for the values of reads and pages.
+ *   <li>{@code tables.runtime} uses {@code node.callback}, so that a blocked callback delays no other update.
+ *   <li>{@code testing} uses {@code tables} to run each function twice.
  *   <li>{@code testing} uses {@code facade} for the hidden members of the API types, and {@code storage} to delete
  *       directories.
  * </ul>
@@ -51,7 +53,8 @@ final class LayerTable {
     /** The rows that use no clock, thread, file, socket, logger, global randomness or hash order. */
     static final Set<String> PURE = names(
             "base model message protocol node.client node.figures node.time",
-            "group.exchange group.sender host.placement host.relay host.courier simulation.synod");
+            "group.exchange group.sender host.placement host.relay host.courier simulation.synod",
+            "tables.state tables.batch");
 
     private static final Map<String, Set<String>> MAY_USE = new LinkedHashMap<>();
 
@@ -119,7 +122,13 @@ final class LayerTable {
         row("store", "base model storage");
         row("typed", API, "base base.jvm model store transaction");
         row("consumer", API, "base base.jvm model node.callback facade");
-        row("testing", API, "base base.jvm model storage transport facade");
+        // Tables reach the node only through the API.
+        row("tables.state", API, "base model store");
+        row("tables.batch", API, "base tables.state");
+        row("tables.codec", "base base.jvm typed");
+        row("tables.runtime", API, "model node.callback tables.state tables.batch");
+        row("tables", API, "base model typed tables.state tables.batch tables.codec tables.runtime");
+        row("testing", API, "base base.jvm model storage transport facade tables");
 
         // No other row may use these, because their libraries can be absent at run time.
         row("micrometer", API, "base.jvm model");

@@ -82,6 +82,7 @@ class ApiPageTest {
             "opentelemetry.",
             "transaction.",
             "typed.",
+            "tables.",
             "consumer.",
             "sqlite.",
             "rocksdb.",

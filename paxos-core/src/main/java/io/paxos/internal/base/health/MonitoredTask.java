@@ -24,6 +24,7 @@ public enum MonitoredTask {
     OBSERVER("a timing observer", Ends.AT_SUCCESS, 10, "its metrics are outdated until it is added again"),
     ENDPOINT("the guard of a client endpoint", Ends.SOON, 30, "clients cannot log in"),
     CONSUMER("a LogConsumer", Ends.AT_SUCCESS, 30, "its store gets no entries"),
+    STATE_MACHINE("the state machine's own work", Ends.SOON, 30, "see its reasons"),
     LEADER_TASK("stopping a leader task", Ends.SOON, 30, "it may still be running"),
     STATE_SIZE("the function of stateBytesMax", Ends.AT_SUCCESS, 10, "moves ignore the size of this state"),
     ROUTING("the state machine's factory, keys() or release()", Ends.SOON, 10, "relayed commands may wait for it"),

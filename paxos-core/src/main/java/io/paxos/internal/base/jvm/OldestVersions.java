@@ -18,6 +18,7 @@ public final class OldestVersions {
     public static final String OPENTELEMETRY = "1.0.0";
     public static final String ROCKSDB = "9.7.3";
     public static final String SQLITE = "3.45.3";
+    public static final String JACKSON = "2.15.0";
 
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 

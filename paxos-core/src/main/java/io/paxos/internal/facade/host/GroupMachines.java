@@ -2,6 +2,7 @@
 package io.paxos.internal.facade.host;
 
 import io.paxos.DiskStateMachine;
+import io.paxos.NodeAwareStateMachine;
 import io.paxos.NodeStartException;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.health.MonitoredTask;
@@ -68,7 +69,12 @@ public final class GroupMachines<M extends StateMachine> implements RelayMachine
     }
 
     private M create() {
-        return Objects.requireNonNull(configuration.stateMachines().apply(group), "the result is null");
+        M machine = Objects.requireNonNull(configuration.stateMachines().apply(group), "the result is null");
+        if (machine instanceof NodeAwareStateMachine) {
+            throw new IllegalArgumentException(
+                    machine.getClass().getSimpleName() + " runs only on one log; use a PaxosNode instead of a host");
+        }
+        return machine;
     }
 
     /** Returns an instance for the methods that any thread may call. */

@@ -9,6 +9,7 @@ import io.paxos.LogReader;
 import io.paxos.MembershipChange;
 import io.paxos.MembershipOutcome;
 import io.paxos.MembershipStatus;
+import io.paxos.NodeAwareStateMachine;
 import io.paxos.NodeCounts;
 import io.paxos.NodeEnd;
 import io.paxos.NodeFailedException;
@@ -95,6 +96,29 @@ public final class LocalNode {
     /** Starts a node that belongs to no host. */
     public static LocalNode start(CheckedConfiguration configuration) {
         return new LocalNode(configuration, NodeStarter.start(configuration), false);
+    }
+
+    /** Makes the calls of {@link NodeAwareStateMachine}, if the state machine is one. */
+    public void introduceToMachine(PaxosNode node) {
+        if (configuration.stateMachine() instanceof NodeAwareStateMachine machine) {
+            try {
+                machine.onStart(node);
+            } catch (RuntimeException | Error thrown) {
+                runtime.close();
+                throw thrown;
+            }
+            runtime.runAtEnd(() -> machine.onEnd(endOf(Objects.requireNonNull(runtime.stopOutcome()))));
+            runtime.tasks().include(MonitoredTask.STATE_MACHINE, () -> problemsOf(machine));
+        }
+    }
+
+    private static List<String> problemsOf(NodeAwareStateMachine machine) {
+        try {
+            return List.copyOf(machine.problems());
+        } catch (RuntimeException thrown) {
+            return List.of("problems() of the state machine has thrown a "
+                    + thrown.getClass().getName());
+        }
     }
 
     public CheckedConfiguration configuration() {
@@ -289,7 +313,11 @@ public final class LocalNode {
     }
 
     public NodeEnd awaitEnd() throws InterruptedException {
-        PaxosException stopReason = OutcomeMapper.stopExceptionOf(runtime.awaitEnd());
+        return endOf(runtime.awaitEnd());
+    }
+
+    private static NodeEnd endOf(CommandOutcome stopOutcome) {
+        PaxosException stopReason = OutcomeMapper.stopExceptionOf(stopOutcome);
         return new NodeEnd(
                 stopReason instanceof NodeFailedException,
                 String.valueOf(stopReason.getMessage()),

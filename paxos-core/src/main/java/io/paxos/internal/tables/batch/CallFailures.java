@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.batch;
+
+import io.paxos.Outcome;
+import io.paxos.PaxosException;
+
+/** Creates the exceptions that tables share with ordinary commands. */
+public final class CallFailures {
+    private CallFailures() {}
+
+    /** Returns the exception that {@code submit} reports for an outcome other than {@link Outcome.Done}. */
+    public static PaxosException of(Outcome outcome) {
+        try {
+            outcome.resultOrThrow();
+        } catch (PaxosException failure) {
+            return failure;
+        }
+        throw new IllegalArgumentException(outcome + " is no failure");
+    }
+
+    /** Returns the exception for a refusal. */
+    public static PaxosException refusal(Outcome.Reason reason, String detail) {
+        return of(new Outcome.Refused(reason, detail));
+    }
+}

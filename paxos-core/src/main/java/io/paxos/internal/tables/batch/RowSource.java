@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.batch;
+
+import io.paxos.internal.tables.state.KeySpan;
+import io.paxos.internal.tables.state.StoredRow;
+import org.jspecify.annotations.Nullable;
+
+/** The encoded rows that one function can read. */
+public interface RowSource {
+    /** One pass over a range. */
+    @FunctionalInterface
+    interface Cursor {
+        /** Returns the next row, or null at the end. */
+        @Nullable
+        StoredRow next();
+    }
+
+    /** Returns a copy of the value, or null. */
+    byte @Nullable [] get(byte[] key);
+
+    /** Like {@link #get}, but sees only committed rows, and is not validated. Use it for rows that never change. */
+    byte @Nullable [] getCommitted(byte[] key);
+
+    Cursor scan(KeySpan span, boolean isDescending);
+}

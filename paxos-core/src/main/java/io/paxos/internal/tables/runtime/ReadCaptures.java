@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.runtime;
+
+import io.paxos.Outcome;
+import io.paxos.internal.tables.batch.CallFailures;
+import io.paxos.internal.tables.batch.RowSource;
+import io.paxos.internal.tables.state.KeySpan;
+import io.paxos.internal.tables.state.StateCapture;
+import io.paxos.internal.tables.state.StoredRow;
+import io.paxos.internal.tables.state.TableReplica;
+import io.paxos.internal.tables.state.TableUsage;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The captures of the reads in progress. Each keeps replaced rows in the heap. If those exceed this node's budget
+ * together, the oldest reads fail. A single read never does. Thread-safe.
+ */
+public final class ReadCaptures {
+    /** The rows of one read. */
+    public final class OpenCapture implements RowSource, AutoCloseable {
+        private final TableUsage usage;
+        private volatile @Nullable StateCapture capture;
+
+        private OpenCapture(StateCapture capture) {
+            this.capture = capture;
+            this.usage = capture.usage();
+        }
+
+        private StateCapture capture() {
+            StateCapture current = capture;
+            if (current == null) {
+                throw CallFailures.refusal(
+                        Outcome.Reason.OVERLOADED,
+                        "long reads kept more than " + budgetBytes + " bytes of replaced rows; use shorter reads");
+            }
+            return current;
+        }
+
+        @Override
+        public byte @Nullable [] get(byte[] key) {
+            return capture().get(key);
+        }
+
+        @Override
+        public byte @Nullable [] getCommitted(byte[] key) {
+            return get(key);
+        }
+
+        @Override
+        public Cursor scan(KeySpan span, boolean isDescending) {
+            return new Cursor() {
+                private KeySpan rest = span;
+
+                @Override
+                public @Nullable StoredRow next() {
+                    StoredRow row = capture().first(rest, isDescending);
+                    rest = row == null ? rest : rest.beyond(row.key(), isDescending);
+                    return row;
+                }
+            };
+        }
+
+        /** Only the reading thread may call this. */
+        @Override
+        public void close() {
+            StateCapture current = capture;
+            capture = null;
+            remove(this);
+            if (current != null) {
+                replica.discard(current);
+            }
+        }
+    }
+
+    private final TableReplica replica;
+    private final long budgetBytes;
+
+    /** Oldest first. Guarded by this object's monitor. */
+    private final Set<OpenCapture> open = new LinkedHashSet<>();
+
+    public ReadCaptures(TableReplica replica, long budgetBytes) {
+        this.replica = replica;
+        this.budgetBytes = budgetBytes;
+    }
+
+    /** Captures the current state. */
+    public synchronized OpenCapture open() {
+        OpenCapture newest = new OpenCapture(replica.capture());
+        while (open.size() > 1 && keepsTooMuch(newest.usage)) {
+            OpenCapture oldest = open.iterator().next();
+            oldest.capture = null;
+            open.remove(oldest);
+        }
+        open.add(newest);
+        return newest;
+    }
+
+    /** A capture keeps at most its whole state, and at most the rows that were replaced before the next capture. */
+    private boolean keepsTooMuch(TableUsage current) {
+        TableUsage earlier = open.iterator().next().usage;
+        if (current.replacedBytes() - earlier.replacedBytes() <= budgetBytes) {
+            return false;
+        }
+        long keptBytes = 0;
+        for (OpenCapture each : open) {
+            keptBytes += keptBy(earlier, each.usage);
+            earlier = each.usage;
+        }
+        return keptBytes + keptBy(earlier, current) > budgetBytes;
+    }
+
+    private static long keptBy(TableUsage capture, TableUsage next) {
+        return Math.min(capture.bytes(), next.replacedBytes() - capture.replacedBytes());
+    }
+
+    private synchronized void remove(OpenCapture capture) {
+        open.remove(capture);
+    }
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.runtime;
+
+import io.paxos.Outcome;
+import io.paxos.PaxosNode;
+import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.tables.batch.CallEnd;
+import io.paxos.internal.tables.state.BatchSender;
+import io.paxos.internal.tables.state.TableReplica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Everything that runs for the tables of one node, from its start until its end. Thread-safe. */
+public final class TableRuntime {
+    private static final Logger LOG = LoggerFactory.getLogger(TableRuntime.class);
+
+    private static final long TICK_MILLIS = 20;
+    private static final long IDLE_TICK_MILLIS = 1_000;
+
+    private final PaxosNode node;
+    private final TableReplica replica;
+    private final UpdateRunner updates;
+    private final BudgetReporter budget;
+    private final ReadCaptures reads;
+    private final Thread timer;
+
+    private volatile boolean isTimerIdle;
+    private volatile boolean isStopped;
+    private volatile @Nullable String failure;
+
+    public TableRuntime(PaxosNode node, TableReplica replica, BatchSender sender) {
+        this.node = node;
+        this.replica = replica;
+        this.updates = new UpdateRunner(node, replica, sender, this::fail);
+        this.budget = new BudgetReporter(node, replica, sender);
+        this.reads = new ReadCaptures(replica, sender.budgetBytes());
+        this.timer = new Thread(this::runTimer, "paxos-" + node.node() + "-tables-timer");
+    }
+
+    public void start() {
+        timer.setDaemon(true);
+        timer.setUncaughtExceptionHandler((ended, thrown) -> fail(thrown));
+        timer.start();
+        updates.startThread();
+    }
+
+    public PaxosNode node() {
+        return node;
+    }
+
+    public TableReplica replica() {
+        return replica;
+    }
+
+    public ReadCaptures reads() {
+        return reads;
+    }
+
+    /** Queues an update. It always ends. */
+    public void submit(FutureCall call) {
+        updates.add(call);
+        if (isTimerIdle) {
+            LockSupport.unpark(timer);
+        }
+    }
+
+    /** Waits for the future of a call. An interrupt ends the call, and the thread keeps its interrupt status. */
+    public void await(FutureCall call, CompletableFuture<?> ended) {
+        CallbackDispatcher.beforeBlocking();
+        try {
+            ended.get();
+        } catch (InterruptedException interrupted) {
+            updates.withdraw(call, "the caller was interrupted");
+            ended.join();
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException impossible) {
+            throw new IllegalStateException("the future of a waiting caller never fails", impossible);
+        }
+    }
+
+    /** Describes the use of the quota, for the refusal of an update. */
+    public String describeUse(boolean ofRequests) {
+        return BudgetReporter.describeUse(replica.usage(), ofRequests);
+    }
+
+    /** Ticks often only while updates are in progress, so that an idle node stays idle. */
+    private void runTimer() {
+        long nextCheckMillis = UpdateRunner.nowMillis();
+        while (!isStopped) {
+            updates.tick();
+            long now = UpdateRunner.nowMillis();
+            if (now >= nextCheckMillis) {
+                nextCheckMillis = now + (budget.announceIfDue() ? IDLE_TICK_MILLIS : 5 * TICK_MILLIS);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
+            isTimerIdle = true;
+            if (updates.isIdle() && !isStopped) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(nextCheckMillis - now));
+            }
+            isTimerIdle = false;
+        }
+    }
+
+    /** The batcher may be inconsistent after such an error. Reads and the replica itself continue to work. */
+    private void fail(Throwable thrown) {
+        String reason = "the updates of tables have stopped on this node ("
+                + thrown.getClass().getName() + "); restart it";
+        failure = reason;
+        stop(Outcome.Reason.FAILED, reason);
+        LOG.error("{}: {}", node.node(), reason, thrown);
+    }
+
+    /** Ends all updates and threads. Never blocks. */
+    public void stop(Outcome.Reason reason, String detail) {
+        isStopped = true;
+        LockSupport.unpark(timer);
+        updates.stop(new CallEnd.Refused(reason, detail));
+    }
+
+    /** Returns the reasons for the health. */
+    public List<String> problems() {
+        List<String> problems = new ArrayList<>(budget.problems());
+        problems.addAll(updates.problems());
+        Optional.ofNullable(failure).ifPresent(problems::add);
+        return problems;
+    }
+}

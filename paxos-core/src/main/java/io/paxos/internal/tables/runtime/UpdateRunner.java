@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.runtime;
+
+import io.paxos.Outcome;
+import io.paxos.PaxosNode;
+import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.tables.batch.CallEnd;
+import io.paxos.internal.tables.batch.PendingBatch;
+import io.paxos.internal.tables.batch.UpdateAttempt;
+import io.paxos.internal.tables.batch.UpdateBatcher;
+import io.paxos.internal.tables.batch.UpdateCall;
+import io.paxos.internal.tables.state.BatchSender;
+import io.paxos.internal.tables.state.StateCapture;
+import io.paxos.internal.tables.state.TableReplica;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the {@link UpdateBatcher} its thread, and connects it to the node. Thread-safe.
+ *
+ * <p>One thread runs all functions. If one of them is slow, {@link #tick} leaves that thread to it, and starts another.
+ */
+final class UpdateRunner {
+    /** A function that has run this long no longer delays other updates. */
+    static final long SLOW_MILLIS = 100;
+
+    /** Maximum number of threads that are left to slow functions. */
+    static final int SLOW_THREADS_MAX = 16;
+
+    private static final long HUNG_MILLIS = 10_000;
+
+    private final PaxosNode node;
+    private final TableReplica replica;
+    private final BatchSender sender;
+    private final String threadName;
+    private final CallbackDispatcher callbacks;
+    private final Consumer<Throwable> onError;
+
+    // Guarded by this object's monitor.
+    private final UpdateBatcher batcher;
+    private final Map<UpdateAttempt, Long> slowSinceMillis = new LinkedHashMap<>();
+    private @Nullable UpdateAttempt running;
+    private long runningSinceMillis;
+    private boolean isWaiting;
+    private boolean isStopped;
+
+    /** @param onError receives what this class throws on its own threads, such as a lack of memory */
+    UpdateRunner(PaxosNode node, TableReplica replica, BatchSender sender, Consumer<Throwable> onError) {
+        this.node = node;
+        this.replica = replica;
+        this.sender = sender;
+        this.onError = onError;
+        this.threadName = "paxos-" + node.node() + "-tables";
+        this.callbacks = new CallbackDispatcher(threadName, null, onError);
+        this.batcher = new UpdateBatcher(node.configuration().commandBytesMax());
+    }
+
+    static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    void startThread() {
+        Thread thread = new Thread(null, this::runBatches, threadName, 0, false);
+        thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler((ended, thrown) -> onError.accept(thrown));
+        thread.start();
+    }
+
+    void add(FutureCall call) {
+        if (!call.isAwaited && (callbacks.isSaturated() || callbacks.backlog() >= UpdateBatcher.CALLS_MAX)) {
+            String detail = "too many callbacks of updates are blocked or waiting";
+            change(() -> batcher.refuse(call, new CallEnd.Refused(Outcome.Reason.OVERLOADED, detail)));
+        } else {
+            change(() -> batcher.add(call));
+        }
+    }
+
+    void withdraw(FutureCall call, String cause) {
+        change(() -> batcher.withdraw(call, cause));
+    }
+
+    void stop(CallEnd.Refused reason) {
+        change(() -> {
+            isStopped = true;
+            batcher.stop(reason);
+            notifyAll();
+        });
+        callbacks.close();
+    }
+
+    /** Makes a change under the lock. Then completes the calls that have ended. */
+    private void change(Runnable step) {
+        List<UpdateCall> ended;
+        synchronized (this) {
+            step.run();
+            if (isWaiting && batcher.hasWork()) {
+                isWaiting = false;
+                notifyAll();
+            }
+            ended = batcher.drainEnded();
+        }
+        complete(ended);
+    }
+
+    private void complete(List<UpdateCall> ended) {
+        List<Runnable> completions = new ArrayList<>();
+        for (UpdateCall each : ended) {
+            FutureCall call = (FutureCall) each;
+            if (call.isAwaited) {
+                call.complete();
+            } else {
+                completions.add(call::complete);
+            }
+        }
+        callbacks.executeAll(completions);
+    }
+
+    // ---- the thread of the functions ----
+
+    private void runBatches() {
+        while (awaitWork()) {
+            StateCapture capture = replica.capture();
+            UpdateAttempt attempt;
+            synchronized (this) {
+                batcher.open(capture, nowMillis());
+                attempt = beginNext();
+            }
+            while (attempt != null) {
+                attempt.run();
+                var unused = Thread.interrupted(); // A function must not interrupt the next one.
+                synchronized (this) {
+                    if (attempt.isDetached()) {
+                        break;
+                    }
+                    batcher.finish(attempt);
+                    attempt = beginNext();
+                }
+            }
+            if (attempt != null) {
+                finishSlow(attempt);
+                return;
+            }
+            replica.discard(capture);
+            submit(batcher::close);
+        }
+    }
+
+    private synchronized boolean awaitWork() {
+        while (!isStopped && !batcher.prepare()) {
+            isWaiting = true;
+            try {
+                wait();
+            } catch (InterruptedException late) {
+                // A function has given its thread to code that interrupts it. Only a stop ends this thread.
+            }
+        }
+        isWaiting = false;
+        return !isStopped;
+    }
+
+    private @Nullable UpdateAttempt beginNext() {
+        runningSinceMillis = nowMillis();
+        running = batcher.next(runningSinceMillis);
+        return running;
+    }
+
+    private void finishSlow(UpdateAttempt attempt) {
+        submit(() -> {
+            slowSinceMillis.remove(attempt);
+            return batcher.finishDetached(attempt);
+        });
+    }
+
+    /** Takes a batch under the lock, and submits it. */
+    private void submit(Supplier<@Nullable PendingBatch> source) {
+        List<PendingBatch> taken = new ArrayList<>(1);
+        change(() -> Optional.ofNullable(source.get()).ifPresent(taken::add));
+        for (PendingBatch batch : taken) {
+            follow(batch, node.execute(batch.encode(sender), timeoutOf(batch)));
+        }
+    }
+
+    private static Duration timeoutOf(PendingBatch batch) {
+        return Duration.ofMillis(batch.timeoutMillis(nowMillis()));
+    }
+
+    private void follow(PendingBatch batch, CompletableFuture<Outcome> future) {
+        var unused = future.thenAccept(outcome -> change(() -> batcher.onOutcome(batch, outcome)))
+                .exceptionally(thrown -> {
+                    onError.accept(thrown);
+                    return null;
+                });
+    }
+
+    // ---- the timer ----
+
+    /** Ends overdue calls, looks up unknown outcomes, and replaces the thread of a slow function. */
+    void tick() {
+        List<UpdateBatcher.Lookup> lookups = new ArrayList<>();
+        change(() -> lookups.addAll(batcher.tick(nowMillis())));
+        lookups.forEach(each -> follow(each.batch(), node.ask(each.token(), timeoutOf(each.batch()))));
+        submit(this::detachIfSlow);
+    }
+
+    private @Nullable PendingBatch detachIfSlow() {
+        UpdateAttempt slow = running;
+        if (slow == null
+                || isStopped
+                || nowMillis() - runningSinceMillis < SLOW_MILLIS
+                || slowSinceMillis.size() >= SLOW_THREADS_MAX) {
+            return null;
+        }
+        running = null;
+        slowSinceMillis.put(slow, runningSinceMillis);
+        PendingBatch earlier = batcher.detach(slow);
+        startThread();
+        return earlier;
+    }
+
+    synchronized boolean isIdle() {
+        return batcher.isIdle();
+    }
+
+    synchronized List<String> problems() {
+        long now = nowMillis();
+        if (running != null && slowSinceMillis.size() >= SLOW_THREADS_MAX && now - runningSinceMillis >= SLOW_MILLIS) {
+            return List.of("the updates of tables wait, because " + (SLOW_THREADS_MAX + 1)
+                    + " functions have not returned; take a thread dump");
+        }
+        return slowSinceMillis.values().stream()
+                .filter(since -> now - since >= HUNG_MILLIS)
+                .limit(1)
+                .map(since ->
+                        "the function of an update has hung for " + (now - since) / 1_000 + " s; take a thread dump")
+                .toList();
+    }
+}

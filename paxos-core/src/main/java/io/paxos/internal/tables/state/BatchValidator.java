@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.state;
+
+import io.paxos.internal.tables.state.UpdateRecord.RangeRead;
+import io.paxos.internal.tables.state.UpdateRecord.Read;
+import io.paxos.internal.tables.state.UpdateRecord.Write;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides the updates of one batch, in order. An update commits only if its function would read the same now. It then
+ * has the same effect as if it had run at this point of the log.
+ *
+ * <p>The caller must apply each committed update before it asks for the next verdict.
+ */
+final class BatchValidator {
+    private final UpdateBatch batch;
+    private final RowStore rows;
+    private final RowTurns turns;
+    private final long quotaBytes;
+
+    /** Rows with a higher version come from this batch. */
+    private final long versionBefore;
+
+    /** Whether a request has been stored after the capture, and has expired since. */
+    private final boolean missedExpiry;
+
+    private final List<UpdateVerdict> verdicts;
+
+    BatchValidator(UpdateBatch batch, TableState state) {
+        this.batch = batch;
+        this.rows = state.rows;
+        this.turns = state.turns;
+        this.quotaBytes = state.budgets.quotaBytes();
+        this.versionBefore = state.version;
+        this.missedExpiry = state.expiredVersion > batch.version();
+        this.verdicts = new ArrayList<>(batch.updates().size());
+    }
+
+    List<UpdateVerdict> verdicts() {
+        return verdicts;
+    }
+
+    /** Decides the next update. */
+    boolean commits(UpdateRecord update) {
+        UpdateVerdict verdict = decide(update);
+        verdicts.add(verdict);
+        return verdict.isCommitted();
+    }
+
+    private UpdateVerdict decide(UpdateRecord update) {
+        int item = 0;
+        for (Read read : update.reads()) {
+            if (!holds(read)) {
+                return UpdateVerdict.lostAt(item);
+            }
+            item++;
+        }
+        for (RangeRead scan : update.scans()) {
+            if (!holds(scan)) {
+                return UpdateVerdict.lostAt(item);
+            }
+            item++;
+        }
+        for (int i = 0; !turns.isEmpty() && i < update.writes().size(); i++) {
+            if (turns.excludes(batch.sender().node(), update.writes().get(i).key())) {
+                return UpdateVerdict.lostAt(item + i);
+            }
+        }
+        return checkQuota(update.writes());
+    }
+
+    private boolean holds(Read read) {
+        if (read.source() >= 0) {
+            return hasCommitted(read.source());
+        }
+        byte[] stored = rows.tree().get(read.key());
+        if (read.source() == Read.PRESENT) {
+            return stored != null && RowStore.versionOf(stored) <= batch.version();
+        }
+        // A's batch is delayed, B commits the same request, and its id expires. A must not run it a second time.
+        return stored == null && !(missedExpiry && RowKeys.isRequest(read.key()));
+    }
+
+    /** Each row must be unchanged, or come from a source. The count then shows that none is missing. */
+    private boolean holds(RangeRead scan) {
+        if (!scan.sources().stream().allMatch(this::hasCommitted)) {
+            return false;
+        }
+        int[] left = {scan.count()};
+        boolean isUnchanged = rows.tree()
+                .visitRange(scan.span().from(), scan.span().to(), (key, stored) -> {
+                    long version = RowStore.versionOf(stored);
+                    return --left[0] >= 0 && (version <= batch.version() || version > versionBefore);
+                });
+        return isUnchanged && left[0] == 0;
+    }
+
+    private boolean hasCommitted(int index) {
+        return verdicts.get(index).isCommitted();
+    }
+
+    /** An update that frees as much as it adds passes even beyond the quota. */
+    private UpdateVerdict checkQuota(List<Write> writes) {
+        long growth = 0;
+        long requestGrowth = 0;
+        for (Write write : writes) {
+            byte[] value = write.value();
+            long size = value == null ? 0 : RowStore.sizeOf(write.key(), value.length);
+            if (RowKeys.isRequest(write.key())) {
+                size += RowStore.sizeOf(RowKeys.expiryOf(0, write.key()), 0);
+                requestGrowth += size;
+            }
+            growth += size;
+        }
+        if (requestGrowth > 0 && rows.requestBytes() + requestGrowth > quotaBytes / 2) {
+            return new UpdateVerdict(UpdateVerdict.Kind.REQUESTS_FULL, 0);
+        }
+        if (rows.bytes() + growth <= quotaBytes) {
+            return UpdateVerdict.COMMITTED;
+        }
+        for (Write write : writes) {
+            growth -= rows.sizeAt(write.key());
+        }
+        boolean fits = growth <= 0 || rows.bytes() + growth <= quotaBytes;
+        return fits ? UpdateVerdict.COMMITTED : new UpdateVerdict(UpdateVerdict.Kind.FULL, 0);
+    }
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.state;
+
+import io.paxos.internal.store.CapturableMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** An unchanging state of all tables. Thread-safe. */
+public final class StateCapture {
+    final CapturableMap.View view;
+    private final long version;
+    private final TableUsage usage;
+
+    StateCapture(CapturableMap.View view, long version, TableUsage usage) {
+        this.view = view;
+        this.version = version;
+        this.usage = usage;
+    }
+
+    public long version() {
+        return version;
+    }
+
+    public TableUsage usage() {
+        return usage;
+    }
+
+    /** Returns a copy of the value, or null. */
+    public byte @Nullable [] get(byte[] key) {
+        byte[] stored = view.get(key);
+        return stored == null ? null : RowStore.valueOf(stored);
+    }
+
+    /** Returns the first row that a scan of the span meets, or null. */
+    public @Nullable StoredRow first(KeySpan span, boolean isDescending) {
+        Map.Entry<byte[], byte[]> entry = isDescending ? view.lower(span.to()) : view.ceiling(span.from());
+        return entry != null && span.contains(entry.getKey())
+                ? new StoredRow(entry.getKey(), RowStore.valueOf(entry.getValue()))
+                : null;
+    }
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.state;
+
+import static io.paxos.internal.base.Checks.checkArgument;
+
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.model.Entry;
+import java.io.DataInput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The state machine of tables, without their client. Thread-safe: any thread may capture the state between two
+ * commands.
+ */
+public final class TableReplica implements StateMachine {
+    private final long heapBytes;
+
+    /** Guarded by this object's monitor. */
+    private TableState state = new TableState();
+
+    /** @param heapBytes the size of this JVM's heap. A restore refuses a state that cannot fit */
+    public TableReplica(long heapBytes) {
+        this.heapBytes = heapBytes;
+    }
+
+    @Override
+    public byte[] apply(Entry entry) {
+        UpdateBatch batch;
+        try {
+            batch = UpdateBatchCodec.decode(entry.command());
+        } catch (IllegalArgumentException malformed) {
+            return new byte[0];
+        }
+        List<UpdateVerdict> verdicts;
+        synchronized (this) {
+            verdicts = state.apply(batch, entry);
+        }
+        return UpdateVerdict.encode(verdicts);
+    }
+
+    @Override
+    public void validate(byte[] command) {
+        var unused = UpdateBatchCodec.decode(command);
+    }
+
+    @Override
+    public int release() {
+        return 1;
+    }
+
+    @Override
+    public synchronized OptionalLong digest() {
+        return OptionalLong.of(state.digest());
+    }
+
+    @Override
+    public synchronized Snapshot snapshot() {
+        return state.snapshot();
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        install(TableState.restore(in, heapBytes));
+    }
+
+    @Override
+    public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+        TableState next = TableState.restore(in, heapBytes);
+        return Optional.of(() -> install(next));
+    }
+
+    private synchronized void install(TableState next) {
+        next.replacedBytes = state.replacedBytes + state.rows.bytes();
+        state = next;
+    }
+
+    /**
+     * Answers the prefix of a table with a number that changes with the table. An empty query gets an empty answer, and
+     * so only waits for its read level.
+     */
+    @Override
+    public synchronized byte[] query(byte[] query) {
+        if (query.length == 0) {
+            return query;
+        }
+        checkArgument(query.length == RowKeys.PREFIX_BYTES, "tables answer no queries; use Tables.read on a member");
+        return ByteBuffer.allocate(Long.BYTES)
+                .putLong(state.changeVersionOf(query))
+                .array();
+    }
+
+    /** Captures the current state in constant time. */
+    public synchronized StateCapture capture() {
+        return new StateCapture(state.rows.tree().view(), state.version, usage());
+    }
+
+    /** Declares that no thread reads the capture any more. This is optional, and saves copies in later commands. */
+    public synchronized void discard(StateCapture capture) {
+        state.rows.tree().release(capture.view);
+    }
+
+    public synchronized TableUsage usage() {
+        return new TableUsage(state.rows.bytes(), state.rows.requestBytes(), state.replacedBytes, state.budgets);
+    }
+
+    /** Returns the slot of the last applied batch. */
+    public synchronized long slot() {
+        return state.slot;
+    }
+}

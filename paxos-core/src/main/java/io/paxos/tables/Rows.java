@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.tables;
+
+import static io.paxos.internal.base.Checks.checkPresent;
+import static io.paxos.internal.base.Checks.checkState;
+
+import io.paxos.CommandTooLargeException;
+import io.paxos.internal.tables.batch.RowSource;
+import io.paxos.internal.tables.batch.UpdateAttempt;
+import io.paxos.internal.tables.state.KeySpan;
+import io.paxos.internal.tables.state.StoredRow;
+import io.paxos.typed.Codec;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of all tables, as one function sees them. They are consistent, and include the function's own writes. Only
+ * that function's thread may use them, and only until it returns.
+ *
+ * <p>Each read decodes a new value, so changing that value changes no row. Null is neither a key nor a value.
+ *
+ * <p>An update may read and write 10,000 rows. Its keys, values and events must fit into one command, which is 1 MiB by
+ * default. Beyond a limit, a method throws a {@link CommandTooLargeException}.
+ */
+public final class Rows {
+    private final TableDeclarations declarations;
+    private final RowSource source;
+
+    /** Null in a read. */
+    private final @Nullable UpdateAttempt update;
+
+    /** The rows that an update may overwrite without losing a field. */
+    private final Set<byte[]> replaceable = new TreeSet<>(KeySpan.ORDER);
+
+    private final Consumer<Table<?, ?>> onUse;
+    private @Nullable Thread owner = Thread.currentThread();
+
+    /** @param onUse receives each table that the function uses */
+    Rows(TableDeclarations declarations, RowSource source, Consumer<Table<?, ?>> onUse) {
+        this.declarations = declarations;
+        this.source = source;
+        this.update = source instanceof UpdateAttempt attempt ? attempt : null;
+        this.onUse = onUse;
+    }
+
+    /**
+     * Returns the value of a key.
+     *
+     * @throws TableException if the row cannot be decoded. In an update, also if this code would lose a field of it
+     */
+    public <K, V> Optional<V> get(Table<K, V> table, K key) {
+        use(table);
+        byte[] encoded = table.encodeKey(key);
+        byte[] value = source.get(encoded);
+        return value == null ? Optional.empty() : Optional.of(decode(table, new StoredRow(encoded, value)));
+    }
+
+    /**
+     * Inserts or replaces a row, and returns the given value.
+     *
+     * @throws TableException if the present row has a field that this code would lose. To replace it anyway, delete it
+     *     first
+     * @throws IllegalArgumentException if the value cannot be encoded, or not be decoded again
+     * @throws IllegalStateException in a read
+     */
+    public <K, V> V put(Table<K, V> table, K key, V value) {
+        UpdateAttempt attempt = requireUpdate();
+        byte[] encodedKey = table.encodeKey(key);
+        byte[] encodedValue = table.encodeValue(value);
+        onUse.accept(table);
+        declarations.create(table, attempt);
+        if (table.isJson() && !replaceable.contains(encodedKey)) {
+            var unused = get(table, key);
+        }
+        attempt.put(encodedKey, encodedValue);
+        return value;
+    }
+
+    /**
+     * Deletes a row, and returns whether it has existed. This works also for a row that cannot be decoded.
+     *
+     * @throws IllegalStateException in a read
+     */
+    public <K> boolean delete(Table<K, ?> table, K key) {
+        UpdateAttempt attempt = requireUpdate();
+        use(table);
+        byte[] encoded = table.encodeKey(key);
+        boolean exists = attempt.get(encoded) != null;
+        if (exists) {
+            attempt.put(encoded, null);
+        }
+        return exists;
+    }
+
+    /** Returns a scan of the whole table in the order of its keys. Its methods narrow it. */
+    public <K, V> Scan<K, V> scan(Table<K, V> table) {
+        use(table);
+        return new Scan<>(this, table, KeySpan.startingWith(table.prefix), false, Long.MAX_VALUE);
+    }
+
+    /**
+     * Adds an event, which readers of the log get if the update commits. Use it for side effects, through a
+     * {@code LogConsumer}. {@link Tables#json} creates a codec.
+     *
+     * @throws IllegalStateException in a read
+     */
+    public <E> void emit(Codec<E> codec, E event) {
+        requireUpdate().emit(codec.encode(event));
+    }
+
+    private void use(Table<?, ?> table) {
+        requireOpen();
+        onUse.accept(table);
+        var unused = declarations.exists(table, source);
+    }
+
+    <V> V decode(Table<?, V> table, StoredRow row) {
+        V value = table.decodeValue(row, update != null);
+        if (update != null && table.isJson()) {
+            replaceable.add(row.key());
+        }
+        return value;
+    }
+
+    RowSource.Cursor open(KeySpan span, boolean isDescending) {
+        requireOpen();
+        return source.scan(span, isDescending);
+    }
+
+    private UpdateAttempt requireUpdate() {
+        requireOpen();
+        return checkPresent(update, "a read cannot change rows; use Tables.update");
+    }
+
+    void requireOpen() {
+        checkState(
+                Thread.currentThread().equals(owner),
+                "rows and scans work only on the thread of their function, until it returns; return a list instead");
+    }
+
+    void close() {
+        owner = null;
+    }
+}

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.tables;
+
+import static io.paxos.internal.base.Checks.checkPresent;
+import static io.paxos.internal.base.Checks.checkState;
+
+import io.paxos.NodeAwareStateMachine;
+import io.paxos.NodeEnd;
+import io.paxos.Outcome;
+import io.paxos.PaxosNode;
+import io.paxos.Snapshot;
+import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.tables.runtime.TableRuntime;
+import io.paxos.internal.tables.state.BatchSender;
+import io.paxos.internal.tables.state.TableLimits;
+import io.paxos.internal.tables.state.TableReplica;
+import io.paxos.model.Entry;
+import java.io.DataInput;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of tables. Each node needs its own instance.
+ *
+ * <pre>{@code
+ * var machine = new TableMachine();
+ * PaxosNode node = builder.stateMachine(machine).start();
+ * Tables tables = machine.tables();
+ * }</pre>
+ *
+ * <p>The state is in memory, on one log. Call the settings before the node starts. They may differ between members.
+ */
+public final class TableMachine implements NodeAwareStateMachine {
+    /** The rest is for replaced rows that snapshots and reads keep, for a second state, and for the application. */
+    private static final int HEAP_DIVISOR = 5;
+
+    private final long heapBytes = Runtime.getRuntime().maxMemory();
+    private final TableReplica replica = new TableReplica(heapBytes);
+
+    private long bytesMax = heapBytes / HEAP_DIVISOR;
+    private Duration requestRetention = Duration.ofHours(1);
+    private boolean runsTwice;
+    private volatile @Nullable Tables tables;
+
+    /** Creates a machine without rows. */
+    public TableMachine() {}
+
+    /**
+     * Sets the heap that this node offers for rows and stored requests. The smallest value among the members is the
+     * <em>quota</em>. An update that would exceed it fails with {@link TableException.Reason#FULL}.
+     *
+     * @param bytes from 1 KiB to half of the heap. The default is a fifth of the heap
+     */
+    public TableMachine bytesMax(long bytes) {
+        requireUnstarted();
+        bytesMax = AllowedRange.require("bytesMax", bytes, 1 << 10, heapBytes / 2);
+        return this;
+    }
+
+    /**
+     * Sets the time for which {@link Tables#updateOnce} on this node stores a result.
+     *
+     * @param retention from 1 ms to 365 days. The default is one hour
+     */
+    public TableMachine requestRetention(Duration retention) {
+        requireUnstarted();
+        Duration longest = Duration.ofMillis(TableLimits.RETENTION_MILLIS_MAX);
+        requestRetention = AllowedRange.require("requestRetention", retention, Duration.ofMillis(1), longest);
+        return this;
+    }
+
+    /** Runs the function of each update at least twice, to reveal side effects. TestCluster sets this. */
+    public TableMachine runFunctionsTwice() {
+        requireUnstarted();
+        runsTwice = true;
+        return this;
+    }
+
+    private void requireUnstarted() {
+        checkState(tables == null, "a node has already started with this TableMachine");
+    }
+
+    /**
+     * Returns the tables of this machine's node.
+     *
+     * @throws IllegalStateException if no node has started with this instance
+     */
+    public Tables tables() {
+        return checkPresent(
+                tables, "no node runs this TableMachine; pass it to stateMachine(), and call start() first");
+    }
+
+    @Override
+    public void onStart(PaxosNode node) {
+        requireUnstarted();
+        var sender = new BatchSender(node.node().number(), bytesMax, requestRetention.toMillis());
+        var runtime = new TableRuntime(node, replica, sender);
+        tables = new Tables(runtime, runsTwice);
+        runtime.start();
+    }
+
+    @Override
+    public void onEnd(NodeEnd end) {
+        Tables started = tables;
+        if (started != null) {
+            started.runtime.stop(end.failed() ? Outcome.Reason.FAILED : Outcome.Reason.CLOSED, end.reason());
+        }
+    }
+
+    @Override
+    public List<String> problems() {
+        Tables started = tables;
+        return started == null ? List.of() : started.runtime.problems();
+    }
+
+    @Override
+    public byte[] apply(Entry entry) {
+        return replica.apply(entry);
+    }
+
+    @Override
+    public void validate(byte[] command) {
+        replica.validate(command);
+    }
+
+    @Override
+    public int release() {
+        return replica.release();
+    }
+
+    @Override
+    public OptionalLong digest() {
+        return replica.digest();
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return replica.snapshot();
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        replica.restore(in);
+    }
+
+    @Override
+    public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
+        return replica.prepareRestore(in);
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+        return replica.query(query);
+    }
+}

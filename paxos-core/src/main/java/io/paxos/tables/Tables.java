@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.tables;
+
+import static io.paxos.internal.base.Checks.checkArgument;
+
+import io.paxos.NodeBuilder;
+import io.paxos.OverloadedException;
+import io.paxos.PaxosException;
+import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import io.paxos.UnknownOutcomeException;
+import io.paxos.Watch;
+import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.tables.codec.JsonFormat;
+import io.paxos.internal.tables.runtime.ReadCaptures;
+import io.paxos.internal.tables.runtime.TableRuntime;
+import io.paxos.typed.Codec;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and changes the tables through one node. Any member will do. {@link TableMachine#tables} returns the instance.
+ * Thread-safe.
+ *
+ * <pre>{@code
+ * long left = tables.update(rows -> {
+ *     Account ann = rows.get(ACCOUNTS, "ann").orElseThrow();
+ *     if (ann.cents() < 500) throw new OverdraftException();
+ *     return rows.put(ACCOUNTS, "ann", new Account(ann.cents() - 500, Instant.now())).cents();
+ * });
+ * }</pre>
+ *
+ * <p><b>The function of an update can run more than once, so it must change nothing but its rows.</b> It may read the
+ * clock, draw random numbers, throw, and change with each deployment.
+ *
+ * <p>The failures of the library are {@link PaxosException}s. Only an {@link UnknownOutcomeException} leaves open
+ * whether an update has committed. It has no token; use {@link #updateOnce} to make a retry safe.
+ */
+public final class Tables {
+    private static final byte[] NO_QUERY = new byte[0];
+
+    final TableRuntime runtime;
+    final TableDeclarations declarations;
+    final boolean runsTwice;
+    final Duration timeout;
+
+    Tables(TableRuntime runtime, boolean runsTwice) {
+        this(
+                runtime,
+                new TableDeclarations(),
+                runsTwice,
+                runtime.node().configuration().submitTimeout());
+    }
+
+    private Tables(TableRuntime runtime, TableDeclarations declarations, boolean runsTwice, Duration timeout) {
+        this.runtime = runtime;
+        this.declarations = declarations;
+        this.runsTwice = runsTwice;
+        this.timeout = timeout;
+    }
+
+    /**
+     * Returns the JSON codec that tables use, for example for events.
+     *
+     * @throws IllegalArgumentException if the class has type parameters, as {@code List} has
+     * @throws IllegalStateException if the application has neither Jackson 3 nor Jackson 2
+     */
+    public static <T> Codec<T> json(Class<T> type) {
+        if (type.getTypeParameters().length > 0 || type == Object.class) {
+            throw new IllegalArgumentException("JSON would lose the types inside a " + type.getSimpleName()
+                    + "; wrap it in a record, such as: record Names(List<String> all) {}");
+        }
+        return JsonFormat.get().codecOf(type);
+    }
+
+    /**
+     * Returns the same tables with another timeout for each call.
+     *
+     * @param limit 1 ms to 1 day. The default is {@link NodeBuilder#submitTimeout}
+     */
+    public Tables withTimeout(Duration limit) {
+        AllowedRange.require("timeout", limit, Duration.ofMillis(1), Duration.ofDays(1));
+        return new Tables(runtime, declarations, runsTwice, limit);
+    }
+
+    /**
+     * Runs a function, and commits its writes and events once, atomically over all tables. Updates are strictly
+     * serializable. After a conflict, the function runs again, until the timeout.
+     *
+     * <p>If the function throws, nothing is written, and the caller gets that exception. Results and exceptions always
+     * come from a state that was current during the call.
+     *
+     * <p>A thread of the library runs the functions of a node, one at a time. Thread locals do not reach it. A function
+     * delays other updates for about 100 ms at most, and then continues on a thread of its own.
+     *
+     * @return the result of the run that has committed; may be null
+     * @throws PaxosException if the update has not completed. An interrupted caller keeps its interrupt status
+     * @throws IllegalStateException if the caller is itself the function of an update or a read
+     */
+    public <R extends @Nullable Object> R update(Function<Rows, R> function) {
+        return start(function, null, true).await();
+    }
+
+    /**
+     * Like {@link #update}, but never blocks. Calls that overlap can commit in any order. Callbacks of the future may
+     * block, and cancelling it does not withdraw the update. Beyond 16,384 updates in progress, it fails with an
+     * {@link OverloadedException}.
+     */
+    public <R extends @Nullable Object> CompletableFuture<R> updateAsync(Function<Rows, R> function) {
+        return start(function, null, false).future;
+    }
+
+    /**
+     * Like {@link #update}, and stores the result as JSON under an id. A repetition on any node returns that result,
+     * and changes nothing. This holds for the {@link TableMachine#requestRetention}.
+     *
+     * <p>An exception is not stored, so a repetition runs the function again. Return a final refusal as a value.
+     *
+     * @param requestId unique among all callers, such as an HTTP {@code Idempotency-Key}; 1 to 1,024 bytes
+     * @param fingerprint the content of the request. The same id with another fingerprint fails with
+     *     {@link TableException.Reason#REQUEST_ID_REUSED}
+     */
+    public <R> R updateOnce(String requestId, String fingerprint, Class<R> result, Function<Rows, R> function) {
+        return updateOnce(requestId, fingerprint, json(result), function);
+    }
+
+    /** Like {@link #updateOnce(String, String, Class, Function)}, with your own format for the result. */
+    public <R> R updateOnce(String requestId, String fingerprint, Codec<R> result, Function<Rows, R> function) {
+        return start(function, new StoredRequest<>(requestId, fingerprint, result), true)
+                .await();
+    }
+
+    /** Like {@link #updateOnce(String, String, Codec, Function)}, with the future of {@link #updateAsync}. */
+    public <R> CompletableFuture<R> updateOnceAsync(
+            String requestId, String fingerprint, Codec<R> result, Function<Rows, R> function) {
+        return start(function, new StoredRequest<>(requestId, fingerprint, result), false).future;
+    }
+
+    private <R extends @Nullable Object> TableUpdate<R> start(
+            Function<Rows, R> function, @Nullable StoredRequest<R> request, boolean isBlocking) {
+        FunctionScope.requireOutside();
+        var update = new TableUpdate<>(this, function, request, isBlocking);
+        runtime.submit(update);
+        return update;
+    }
+
+    /** Calls {@link #read(ReadLevel, Function)} with {@link ReadLevel#LINEARIZABLE}, which is never stale. */
+    public <R extends @Nullable Object> R read(Function<Rows, R> function) {
+        return read(ReadLevel.LINEARIZABLE, function);
+    }
+
+    /**
+     * Runs a function once, on the calling thread, with one consistent state. It writes nothing to the log, and delays
+     * no update. It may read any number of rows, and ignores the fields that this code does not know.
+     *
+     * @param level any level except {@link ReadLevel#at}
+     * @throws PaxosException if the node cannot reach the level within the timeout
+     * @throws IllegalStateException if the caller is itself the function of an update or a read
+     */
+    public <R extends @Nullable Object> R read(ReadLevel level, Function<Rows, R> function) {
+        Objects.requireNonNull(function, "function");
+        checkArgument(level.timeMicros() == 0, "tables keep no past states, so they cannot be read at a time");
+        FunctionScope.requireOutside();
+        try {
+            var unused = runtime.node().queryAndWait(level, NO_QUERY, timeout);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new TableException(TableException.Reason.TIMEOUT, "the caller of a read was interrupted");
+        }
+        try (ReadCaptures.OpenCapture capture = runtime.reads().open()) {
+            return FunctionScope.run(function, new Rows(declarations, capture, table -> {}));
+        }
+    }
+
+    /**
+     * Calls the listener with the current rows, and again after the table has changed. It skips the states that pass
+     * while the listener is busy. Never blocks. {@link PaxosNode#watch} has the limits.
+     *
+     * @param listener runs on a thread of the library, one call at a time. It may block, and call {@link #update}. If
+     *     it throws, the watch ends
+     */
+    public Watch watch(Table<?, ?> table, Consumer<Rows> listener) {
+        Objects.requireNonNull(listener, "listener");
+        FunctionScope.requireOutside();
+        return runtime.node().watch(table.prefix, changed -> {
+            try (ReadCaptures.OpenCapture capture = runtime.reads().open()) {
+                Rows rows = new Rows(declarations, capture, used -> {});
+                try {
+                    listener.accept(rows);
+                } finally {
+                    rows.close();
+                }
+            }
+        });
+    }
+
+    /**
+     * Returns a level that sees every update that has completed on this node, and all that its reads have seen. Another
+     * node can read at this level without asking the leader. {@link ReadLevel#slot} is its only content.
+     */
+    public ReadLevel currentLevel() {
+        return ReadLevel.atLeast(runtime.replica().slot());
+    }
+}

@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.batch;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.CommandToken;
+import io.paxos.Outcome;
+import io.paxos.internal.tables.state.BatchSender;
+import io.paxos.internal.tables.state.RowKeys;
+import io.paxos.internal.tables.state.TableReplica;
+import io.paxos.internal.tables.state.UpdateBatch;
+import io.paxos.internal.tables.state.UpdateBatchCodec;
+import io.paxos.internal.tables.state.UpdateRecord;
+import io.paxos.model.Entry;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Drives the batcher by hand, with a real replica. */
+class UpdateBatcherTest {
+    private static final BatchSender SENDER = new BatchSender(1, 1 << 20, 1_000);
+    private static final long DEADLINE_MILLIS = 1_000;
+    private static final CommandToken TOKEN =
+            new CommandToken(SessionId.ofNode(new MemberId(new NodeId(1), new Incarnation(1L << 62))), 1, 2);
+
+    private final TableReplica replica = new TableReplica(1 << 30);
+    private final UpdateBatcher batcher = new UpdateBatcher(1_000);
+
+    /** Increments each of its rows, and returns the last new value. */
+    private static final class Increment extends UpdateCall {
+        private final int[] rows;
+        int runs;
+        int padding;
+
+        Increment(int... rows) {
+            super(DEADLINE_MILLIS, false);
+            this.rows = rows;
+        }
+
+        @Override
+        protected Object run(UpdateAttempt attempt) {
+            runs++;
+            int next = 0;
+            for (int row : rows) {
+                byte[] value = attempt.get(keyOf(row));
+                next = value == null ? 1 : value[0] + 1;
+                attempt.put(keyOf(row), Arrays.copyOf(new byte[] {(byte) next}, 1 + padding));
+            }
+            return next;
+        }
+    }
+
+    private static byte[] keyOf(int row) {
+        return RowKeys.concat(RowKeys.prefixOf("t"), new byte[] {(byte) row});
+    }
+
+    private PendingBatch run(Increment... calls) {
+        Stream.of(calls).forEach(batcher::add);
+        if (!batcher.prepare()) {
+            return null;
+        }
+        batcher.open(replica.capture(), 0);
+        for (UpdateAttempt attempt = batcher.next(0); attempt != null; attempt = batcher.next(0)) {
+            attempt.run();
+            batcher.finish(attempt);
+        }
+        return batcher.close();
+    }
+
+    private Outcome apply(PendingBatch batch) {
+        var position = new Position(1, 0);
+        return new Outcome.Done(replica.apply(new Entry(position, 0, SessionId.NONE, batch.encode(SENDER))), position);
+    }
+
+    private void decide(PendingBatch batch) {
+        batcher.onOutcome(batch, apply(batch));
+    }
+
+    @Test
+    void theUpdatesOfOneRowShareABatch() {
+        var last = new Increment(1);
+
+        decide(run(new Increment(1), new Increment(1), last));
+
+        assertEquals(new CallEnd.Returned(3), last.end());
+        assertTrue(batcher.isIdle());
+    }
+
+    @Test
+    void onlyAnUpdateThatReadsAnUndecidedWriteWaitsAndLaterOnesCannotOvertakeIt() {
+        PendingBatch first = run(new Increment(1));
+        var waiting = new Increment(1, 2);
+        var behind = new Increment(2);
+        var unrelated = new Increment(3);
+
+        assertEquals(List.of(unrelated), run(waiting, behind, unrelated).calls);
+        decide(first);
+
+        assertEquals(List.of(waiting, behind), run().calls);
+    }
+
+    @Test
+    void aBatchIsCutAtTheSizeOfACommand() {
+        List<Increment> calls = List.of(new Increment(1), new Increment(2), new Increment(3));
+        calls.forEach(call -> call.padding = 400);
+        var tooLarge = new Increment(4);
+        tooLarge.padding = 940;
+
+        assertEquals(calls.subList(0, 2), run(calls.toArray(Increment[]::new)).calls);
+        assertEquals(calls.subList(2, 3), run().calls);
+        assertNull(run(tooLarge));
+        assertEquals(Outcome.Reason.TOO_LARGE, ((CallEnd.Refused) tooLarge.end()).reason());
+    }
+
+    @Test
+    void anUnknownOutcomeIsLookedUpWithoutAnotherRun() {
+        var call = new Increment(1);
+        PendingBatch batch = run(call);
+        batcher.onOutcome(batch, new Outcome.Unknown(Optional.of(TOKEN), ""));
+
+        assertEquals(List.of(new UpdateBatcher.Lookup(batch, TOKEN)), batcher.tick(10));
+        assertEquals(List.of(), batcher.tick(20));
+        decide(batch);
+
+        assertEquals(new CallEnd.Returned(1), call.end());
+        assertEquals(1, call.runs);
+    }
+
+    @Test
+    void aRefusedBatchRunsAgainAfterTheNextTick() {
+        var call = new Increment(1);
+        var refusal = new Outcome.Refused(Outcome.Reason.NO_LEADER, "no leader");
+        batcher.onOutcome(run(call), refusal);
+
+        assertNull(run());
+        batcher.tick(10);
+        batcher.onOutcome(run(), refusal);
+        batcher.tick(DEADLINE_MILLIS);
+
+        assertEquals(new CallEnd.Refused(Outcome.Reason.NO_LEADER, "no leader"), call.end());
+    }
+
+    @Test
+    void onlyASentUpdateTimesOutAsUnknown() {
+        var sent = new Increment(1);
+        var waiting = new Increment(1);
+        PendingBatch batch = run(sent);
+        run(waiting);
+        batcher.onOutcome(batch, new Outcome.Unknown(Optional.of(TOKEN), ""));
+
+        assertEquals(List.of(), batcher.tick(DEADLINE_MILLIS + 100));
+
+        assertInstanceOf(CallEnd.Unknown.class, sent.end());
+        assertArrayEquals(keyOf(1), ((CallEnd.TimedOut) waiting.end()).contendedKey());
+        assertTrue(batcher.isIdle());
+    }
+
+    @Test
+    void theThirdLossAsksForATurnAndATimeoutNamesTheRow() {
+        var call = new Increment(2, 1);
+        batcher.add(call);
+        List<Boolean> wantsTurn = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            PendingBatch batch = run();
+            wantsTurn.add(batch.updates.get(0).wantsTurn());
+            var write = new UpdateRecord.Write(keyOf(1), new byte[1]);
+            var rival = new UpdateRecord(false, List.of(), List.of(), List.of(write), List.of());
+            byte[] command = UpdateBatchCodec.encode(new UpdateBatch(SENDER, 0, List.of(), List.of(rival)));
+            replica.apply(new Entry(new Position(1, 0), 0, SessionId.NONE, command));
+            decide(batch);
+        }
+        batcher.tick(DEADLINE_MILLIS);
+
+        assertEquals(List.of(false, false, true), wantsTurn);
+        var end = (CallEnd.TimedOut) call.end();
+        assertEquals("it has lost 3 conflicts", end.detail());
+        assertArrayEquals(keyOf(1), end.contendedKey());
+    }
+}

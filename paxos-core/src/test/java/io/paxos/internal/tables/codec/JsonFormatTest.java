@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.codec;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.paxos.typed.Codec;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Both versions of Jackson keep the same contract, and read each other's rows. */
+class JsonFormatTest {
+    record Item(String name, BigDecimal price) {}
+
+    record Order(Instant at, ZonedDateTime due, Duration length, List<Item> items, int count) {}
+
+    record Open(@JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) Item item) {}
+
+    static Stream<JsonFormat> formats() {
+        return Stream.of(Jackson2Format.create(), Jackson3Format.create());
+    }
+
+    @ParameterizedTest
+    @MethodSource("formats")
+    void eachVersionReadsWhatTheOtherWrites(JsonFormat writer) {
+        var order = new Order(
+                Instant.ofEpochSecond(1, 2),
+                ZonedDateTime.parse("2027-01-04T10:00+01:00[Europe/Paris]"),
+                Duration.ofMillis(1),
+                List.of(new Item("\uD83Cx \uD83C\uDF75 \uDF75", new BigDecimal("1.50"))),
+                3);
+
+        byte[] json = writer.codecOf(Order.class).encode(order);
+
+        formats()
+                .forEach(reader ->
+                        assertEquals(order, reader.codecOf(Order.class).decode(json)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("formats")
+    void missingFieldsAreZeroAndUnknownOnesAreSkipped(JsonFormat format) {
+        Codec<Order> orders = format.codecOf(Order.class);
+
+        assertEquals(new Order(null, null, null, null, 0), orders.decode("{\"new\":1}".getBytes(UTF_8)));
+        assertThrows(IllegalArgumentException.class, () -> orders.decode("{\"count\":1.5}".getBytes(UTF_8)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("formats")
+    void aRowCannotNameAClass(JsonFormat format) {
+        byte[] json = "{\"item\":{\"@class\":\"java.lang.ProcessBuilder\"}}".getBytes(UTF_8);
+
+        assertThrows(
+                IllegalArgumentException.class, () -> format.codecOf(Open.class).decode(json));
+    }
+
+    @ParameterizedTest
+    @MethodSource("formats")
+    void lostFieldsAreFoundAtAnyDepth(JsonFormat format) {
+        byte[] stored =
+                "{\"a\":1,\"b\":null,\"items\":[{\"name\":\"x\"},{\"size\":2,\"old\":{\"c\":3}}]}".getBytes(UTF_8);
+        byte[] again = "{\"items\":[{\"name\":null}],\"added\":0}".getBytes(UTF_8);
+
+        assertEquals(Set.of("a", "items.size"), format.lostFields(stored, again, Set.of("old")));
+    }
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.tables;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.build.Effort;
+import io.paxos.build.PlantedBug;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the production batching and state of tables in the simulator. Replay a seed with {@code -Dtables.seed=N}. */
+@Tag("simulation")
+class TableSimulationTest {
+    private static final int PLANTED_SEEDS_MAX = 300;
+
+    @Test
+    void theHistoriesAreStrictlySerializableUnderAllFaults() {
+        int seeds = Integer.getInteger("tables.seeds", Effort.of(60, 10_000));
+        Long only = Long.getLong("tables.seed");
+        Map<String, Integer> ends = only == null ? search(1, seeds) : search(only, 1);
+        if (only == null) {
+            assertTrue(ends.get("ANSWERED") > 100 * seeds, ends::toString);
+            assertTrue(ends.keySet().containsAll(List.of("Unknown", "TimedOut", "Refused", "Full")), ends::toString);
+        }
+    }
+
+    private static Map<String, Integer> search(long first, int seeds) {
+        Map<String, Integer> ends = new TreeMap<>();
+        for (long seed = first; seed < first + seeds; seed++) {
+            TableRun run = new TableRun(seed);
+            try {
+                run.execute();
+            } catch (AssertionError | RuntimeException violation) {
+                throw new AssertionError("-Dtables.seed=" + seed + ": " + violation.getMessage(), violation);
+            }
+            run.ends.forEach((end, count) -> ends.merge(end, count, Integer::sum));
+        }
+        return ends;
+    }
+
+    /** {@link PlantedBug} calls this with the changed class. */
+    void searchUntilAViolation() {
+        search(1, PLANTED_SEEDS_MAX);
+    }
+
+    record Trap(String name, String targetClass, String original, String replacement) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    static Stream<Trap> traps() {
+        return Stream.of(
+                new Trap(
+                        "a result without writes is not validated",
+                        "state.BatchValidator",
+                        "UpdateVerdict verdict = decide(update);",
+                        "UpdateVerdict verdict = update.hasEffect() ? decide(update) : UpdateVerdict.COMMITTED;"),
+                new Trap(
+                        "a changed row counts as unchanged",
+                        "state.BatchValidator",
+                        "stored != null && RowStore.versionOf(stored) <= batch.version()",
+                        "stored != null"),
+                new Trap(
+                        "an update commits on the write of one that has lost",
+                        "state.BatchValidator",
+                        "return hasCommitted(read.source());",
+                        "return true;"),
+                new Trap(
+                        "a scan commits on the deletion of an update that has lost",
+                        "state.BatchValidator",
+                        "allMatch(this::hasCommitted)",
+                        "allMatch(source -> true)"),
+                new Trap("a scan misses a deletion", "state.BatchValidator", " && left[0] == 0", ""),
+                new Trap(
+                        "a scan misses a changed row",
+                        "state.BatchValidator",
+                        " && (version <= batch.version() || version > versionBefore)",
+                        ""),
+                new Trap(
+                        "the absence of a request is no read",
+                        "state.BatchValidator",
+                        "return stored == null && ",
+                        "return (stored == null || RowKeys.isRequest(read.key())) && "),
+                new Trap(
+                        "the absence of a request comes back",
+                        "state.BatchValidator",
+                        "state.expiredVersion > batch.version()",
+                        "false"),
+                new Trap(
+                        "a replica decides by a quota of its own",
+                        "state.TableState",
+                        "state.budgets = new MemberBudgets(Collections.unmodifiableSortedMap("
+                                + "SnapshotFields.readByNode(in)));",
+                        "SnapshotFields.readByNode(in);"),
+                new Trap(
+                        "an update that has lost emits its events",
+                        "state.TableState",
+                        "update.events().forEach(entry::emit);",
+                        "} if (true) { update.events().forEach(entry::emit);"),
+                new Trap(
+                        "the retention does not begin with the command",
+                        "state.TableState",
+                        "nowMillis + batch.sender().retentionMillis()",
+                        "batch.sender().retentionMillis()"),
+                new Trap(
+                        "an unknown outcome counts as a loss",
+                        "batch.UpdateBatcher",
+                        "batch.token = unknown.token().get();",
+                        "batch.calls.forEach(calls::defer); forget(batch);"),
+                new Trap(
+                        "a lost result counts as a loss",
+                        "batch.UpdateBatcher",
+                        "if (call.mayTakeEffect()) {",
+                        "if (false) {"),
+                new Trap(
+                        "a sent update times out without effect",
+                        "batch.LiveCalls",
+                        "end(call, call.mayTakeEffect() ?",
+                        "end(call, false ?"),
+                new Trap(
+                        "an exception keeps its writes",
+                        "batch.UpdateAttempt",
+                        "hasReturned ? new ArrayList<>(writes.values()) : List.of()",
+                        "new ArrayList<>(writes.values())"),
+                new Trap(
+                        "a slow function keeps what it has seen of its batch",
+                        "batch.UpdateAttempt",
+                        "isClosed |= seesOwnBatch;",
+                        "reads.values().removeIf(read -> read.source() >= 0);"));
+    }
+
+    @Tag("planted")
+    @ParameterizedTest
+    @MethodSource("traps")
+    void theSimulationFindsAPlantedBug(Trap trap, @TempDir Path output) throws Exception {
+        Class<?> target = Class.forName("io.paxos.internal.tables." + trap.targetClass());
+        String failure = new PlantedBug(target, trap.original(), trap.replacement())
+                .failureOf(TableSimulationTest.class, "searchUntilAViolation", output);
+        assertTrue(failure.contains("-Dtables.seed="), failure);
+        System.out.println(trap + ": " + failure.substring(0, Math.min(200, failure.length())));
+    }
+}

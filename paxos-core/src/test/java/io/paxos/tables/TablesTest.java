@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.tables;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.CommandTooLargeException;
+import io.paxos.InvalidCommandException;
+import io.paxos.ReadLevel;
+import io.paxos.Watch;
+import io.paxos.testing.TestCluster;
+import io.paxos.typed.Codec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The contracts of {@link Tables}, on three nodes. Each test uses tables of its own. */
+class TablesTest {
+    record Account(long cents) {}
+
+    record OrderKey(String customer, Instant time) {}
+
+    private static TestCluster<TableMachine> cluster;
+
+    private final String name = UUID.randomUUID().toString();
+    private final Table<String, Long> numbers = Table.of(name, String.class, Codec.LONG);
+
+    @BeforeAll
+    static void start() {
+        cluster = TestCluster.builder(TableMachine::new)
+                .configure(builder -> builder.submitTimeout(Duration.ofSeconds(60)))
+                .start();
+    }
+
+    @AfterAll
+    static void stop() {
+        try {
+            cluster.awaitEqualState();
+        } finally {
+            cluster.close();
+        }
+    }
+
+    private static Tables on(int node) {
+        return cluster.machine(cluster.node(node)).tables();
+    }
+
+    private long increment(Rows rows, String key) {
+        return rows.put(numbers, key, rows.get(numbers, key).orElse(0L) + 1);
+    }
+
+    private Optional<Long> valueOf(String key) {
+        return on(3).read(rows -> rows.get(numbers, key));
+    }
+
+    @Test
+    void eachIncrementOfAHotRowFromAllNodesCountsOnce() {
+        List<CompletableFuture<Long>> futures = IntStream.range(0, 300)
+                .mapToObj(i -> on(1 + i % 3).updateAsync(rows -> increment(rows, "hot")))
+                .toList();
+
+        assertEquals(
+                LongStream.rangeClosed(1, 300).boxed().toList(),
+                futures.stream().map(CompletableFuture::join).sorted().toList());
+        assertEquals(Optional.of(300L), valueOf("hot"));
+    }
+
+    @Test
+    void anExceptionDiscardsTheWritesAndReachesTheCallerUnchanged() {
+        var thrown = new CompletionException(new ArithmeticException());
+        Function<Rows, Long> failing = rows -> {
+            increment(rows, "a");
+            throw thrown;
+        };
+
+        assertSame(thrown, assertThrows(CompletionException.class, () -> on(1).update(failing)));
+        assertSame(
+                thrown,
+                on(2).updateAsync(failing).handle((result, failure) -> failure).join());
+        assertEquals(Optional.empty(), valueOf("a"));
+    }
+
+    @Test
+    void aTestClusterRunsEachFunctionTwice() {
+        on(1).update(rows -> increment(rows, "a"));
+        var runs = new AtomicInteger();
+
+        on(1).update(rows -> runs.incrementAndGet() + increment(rows, "a"));
+
+        assertEquals(2, runs.get());
+        assertEquals(Optional.of(2L), valueOf("a"));
+    }
+
+    @Test
+    void scansSeeOwnWritesInBothDirections() {
+        on(1).update(rows ->
+                Stream.of("a", "ab", "b", "c").map(key -> increment(rows, key)).toList());
+
+        List<List<String>> keys = on(2).update(rows -> {
+            rows.delete(numbers, "b");
+            increment(rows, "aa");
+            Scan<String, Long> all = rows.scan(numbers);
+            return List.of(
+                    all.keys(),
+                    all.descending().limit(2).keys(),
+                    all.prefix("a").keys(),
+                    all.after("a").before("c").descending().keys(),
+                    all.from("c").before("a").keys());
+        });
+
+        assertEquals("[[a, aa, ab, c], [c, ab], [a, aa, ab], [ab, aa], []]", keys.toString());
+    }
+
+    @Test
+    void aPrefixOfARecordMatchesWholeComponents() {
+        Table<OrderKey, Long> orders = Table.of(name, OrderKey.class, Codec.LONG);
+        on(1).update(rows -> rows.put(orders, new OrderKey("ann", Instant.MAX), 2L)
+                + rows.put(orders, new OrderKey("ann", Instant.MIN), 1L)
+                + rows.put(orders, new OrderKey("anna", Instant.EPOCH), 3L));
+
+        assertEquals(
+                List.of(1L, 2L),
+                on(2).read(rows -> rows.scan(orders).prefix("ann").values()));
+        assertThrows(IllegalArgumentException.class, () -> on(2).read(
+                        rows -> rows.scan(orders).prefix(7)));
+    }
+
+    @Test
+    void aTableRefusesAnotherKey() {
+        on(1).update(rows -> increment(rows, "a"));
+        Table<Long, Long> changed = Table.of(name, Long.class, Codec.LONG);
+
+        var refused = assertThrows(TableException.class, () -> on(2).update(rows -> rows.put(changed, 1L, 1L)));
+
+        assertEquals(TableException.Reason.INCOMPATIBLE, refused.reason());
+        assertTrue(refused.getMessage().contains("the cluster has " + name + " with the key text"));
+        assertThrows(TableException.class, () -> on(3).read(
+                        rows -> rows.scan(changed).keys()));
+    }
+
+    @Test
+    void aRepeatedRequestGetsTheFirstResultOnAnyNode() {
+        List<CompletableFuture<Long>> futures = IntStream.range(0, 9)
+                .mapToObj(i -> on(1 + i % 3).updateOnceAsync(name, "body", Codec.LONG, rows -> increment(rows, "a")))
+                .toList();
+
+        assertEquals(Set.of(1L), futures.stream().map(CompletableFuture::join).collect(Collectors.toSet()));
+        var reused = assertThrows(
+                TableException.class, () -> on(1).updateOnce(name, "other", Long.class, rows -> increment(rows, "a")));
+        assertEquals(TableException.Reason.REQUEST_ID_REUSED, reused.reason());
+        assertEquals(Optional.of(1L), valueOf("a"));
+    }
+
+    @Test
+    void aRequestStoresANullResultButNoException() {
+        assertThrows(ArithmeticException.class, () -> on(1).updateOnce(name, "", Account.class, rows -> {
+            throw new ArithmeticException();
+        }));
+
+        assertNull(on(2).updateOnce(name, "", Account.class, rows -> null));
+        assertNull(on(3).updateOnce(name, "", Account.class, rows -> new Account(1)));
+    }
+
+    @Test
+    void aWatchGetsTheRowsAtOnceAndAfterChangesOfItsTable() throws Exception {
+        BlockingQueue<List<Long>> views = new LinkedBlockingQueue<>();
+        Table<String, Long> other = Table.of(name + " other", String.class, Codec.LONG);
+        try (Watch watch =
+                on(2).watch(numbers, rows -> views.add(rows.scan(numbers).values()))) {
+            assertEquals(List.of(), views.take());
+            on(2).update(rows -> rows.put(other, "a", 1L));
+            on(1).update(rows -> increment(rows, "a"));
+            assertEquals(List.of(1L), views.take());
+            on(1).update(rows -> rows.delete(numbers, "a"));
+            assertEquals(List.of(), views.take());
+            assertFalse(watch.ended().isDone());
+        }
+    }
+
+    @Test
+    void aLongReadKeepsItsStateAndDelaysNoUpdate() {
+        on(1).update(rows -> increment(rows, "a"));
+
+        long seen = on(1).read(rows -> {
+            CompletableFuture.supplyAsync(
+                            () -> on(1).update(inner -> increment(inner, "a")), task -> new Thread(task).start())
+                    .join();
+            return rows.get(numbers, "a").orElseThrow();
+        });
+
+        assertEquals(1, seen);
+        for (ReadLevel level : List.of(on(1).currentLevel(), ReadLevel.LEASED, ReadLevel.LOCAL)) {
+            assertEquals(Optional.of(2L), on(2).read(level, rows -> rows.get(numbers, "a")));
+        }
+        assertThrows(IllegalArgumentException.class, () -> on(1).read(ReadLevel.at(Instant.now()), rows -> 0));
+    }
+
+    @Test
+    void misplacedCallsFailAtOnce() {
+        Tables tables = on(1);
+        Scan<String, Long> scan = tables.read(rows -> rows.scan(numbers));
+        Rows escaped = tables.update(rows -> rows);
+
+        List<Runnable> mistakes = List.of(
+                scan::keys,
+                () -> increment(escaped, "a"),
+                () -> tables.update(rows -> tables.read(inner -> 0)),
+                () -> tables.update(rows -> tables.updateAsync(inner -> 0)),
+                () -> tables.read(rows -> tables.update(inner -> 0)),
+                () -> tables.read(rows -> increment(rows, "a")),
+                () -> new TableMachine().tables(),
+                () -> cluster.machine(cluster.node(1)).bytesMax(1 << 20));
+
+        mistakes.forEach(mistake -> assertThrows(IllegalStateException.class, mistake::run));
+    }
+
+    @Test
+    void eachLimitIsRefusedByName() {
+        Table<Integer, byte[]> blobs = Table.of(name + " blobs", Integer.class, Codec.BYTES);
+        Map<String, Function<Rows, Object>> functions = Map.of(
+                "a key of " + name + " has 1025 bytes, but the limit is 1024",
+                rows -> rows.get(numbers, "k".repeat(1_024)),
+                "has 262145 bytes, but the limit is 262144",
+                rows -> rows.put(blobs, 0, new byte[262_145]),
+                "at most 10000 rows",
+                rows -> IntStream.range(0, 10_000)
+                        .mapToObj(i -> rows.get(blobs, i))
+                        .toList(),
+                "the keys, values and events of an update may have at most",
+                rows -> IntStream.range(0, 5)
+                        .mapToObj(i -> rows.put(blobs, i, new byte[262_144]))
+                        .toList());
+
+        functions.forEach((limit, function) -> {
+            String message = assertThrows(CommandTooLargeException.class, () -> on(1).update(function))
+                    .getMessage();
+            assertTrue(message.contains(limit), message);
+        });
+        assertThrows(
+                CommandTooLargeException.class, () -> on(1).updateOnce("i".repeat(1_025), "", Codec.LONG, rows -> 0L));
+    }
+
+    @Test
+    void aSlowFunctionDelaysNoOtherUpdateAndStillCommits() throws Exception {
+        on(1).update(rows -> increment(rows, "quick"));
+        var entered = new Semaphore(0);
+        var gate = new CompletableFuture<Void>();
+        CompletableFuture<Long> slow = on(1).updateAsync(rows -> {
+            entered.release();
+            gate.join();
+            return increment(rows, "slow");
+        });
+        entered.acquire();
+
+        assertEquals(2, on(1).<Long>update(rows -> increment(rows, "quick")));
+        gate.complete(null);
+
+        assertEquals(1, slow.join());
+    }
+
+    @Test
+    void aFunctionThatOutlastsItsTimeoutOrItsCallerHasNoEffect() {
+        var gate = new CompletableFuture<Void>();
+        Function<Rows, Long> hanging = rows -> {
+            gate.join();
+            return increment(rows, "a");
+        };
+
+        var late = assertThrows(TableException.class, () -> on(1).withTimeout(Duration.ofMillis(50))
+                .update(hanging));
+        Thread.currentThread().interrupt();
+        var interrupted = assertThrows(TableException.class, () -> on(1).update(hanging));
+        assertTrue(Thread.interrupted());
+        gate.complete(null);
+
+        assertEquals(TableException.Reason.TIMEOUT, late.reason());
+        assertTrue(interrupted.getMessage().contains("the caller was interrupted"), interrupted.getMessage());
+        assertEquals(1, on(1).<Long>update(rows -> increment(rows, "a")));
+    }
+
+    @Test
+    void aCommandOfTheApplicationIsRefused() {
+        var refused = assertThrows(InvalidCommandException.class, () -> cluster.node(1)
+                .submitAndWait(new byte[50], Duration.ofMinutes(1)));
+
+        assertTrue(refused.getMessage().contains("only the commands that the class Tables sends"));
+    }
+}
