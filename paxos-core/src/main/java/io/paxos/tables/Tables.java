@@ -95,7 +95,7 @@ public final class Tables {
      * come from a state that was current during the call.
      *
      * <p>A thread of the library runs the functions of a node, one at a time. Thread locals do not reach it. A function
-     * delays other updates for about 100 ms at most, and then continues on a thread of its own.
+     * delays other updates for about 200 ms at most, and then continues on a thread of its own.
      *
      * @return the result of the run that has committed; may be null
      * @throws PaxosException if the update has not completed. An interrupted caller keeps its interrupt status

@@ -147,6 +147,5 @@ class TableSimulationTest {
         String failure = new PlantedBug(target, trap.original(), trap.replacement())
                 .failureOf(TableSimulationTest.class, "searchUntilAViolation", output);
         assertTrue(failure.contains("-Dtables.seed="), failure);
-        System.out.println(trap + ": " + failure.substring(0, Math.min(200, failure.length())));
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.store;
 
-
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -5,13 +5,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a number of calls in flight, and records their latencies. Each completed call starts the next. */
 final class ClosedLoad {
-    private final Supplier<CompletableFuture<?>> call;
     private final Histogram micros = new ConcurrentHistogram(TimeUnit.MINUTES.toMicros(1), 3);
     private final CountDownLatch ended;
     private final long begunNanos = System.nanoTime();
@@ -20,27 +20,53 @@ final class ClosedLoad {
     private volatile @Nullable Throwable failure;
     private long stoppedNanos;
 
-    ClosedLoad(int inFlight, Supplier<CompletableFuture<?>> call) {
-        this.call = call;
+    private ClosedLoad(int inFlight) {
         this.ended = new CountDownLatch(inFlight);
-        for (int i = 0; i < inFlight; i++) {
-            next();
+    }
+
+    static ClosedLoad ofFutures(int inFlight, Supplier<CompletableFuture<?>> call) {
+        var load = new ClosedLoad(inFlight);
+        IntStream.range(0, inFlight).forEach(i -> load.chain(call));
+        return load;
+    }
+
+    static ClosedLoad ofThreads(int callers, Runnable call) {
+        var load = new ClosedLoad(callers);
+        IntStream.range(0, callers).forEach(i -> new Thread(() -> load.repeat(call)).start());
+        return load;
+    }
+
+    private void chain(Supplier<CompletableFuture<?>> call) {
+        long startNanos = System.nanoTime();
+        var unused = call.get().whenComplete((result, thrown) -> {
+            if (continuesAfter(startNanos, thrown)) {
+                chain(call);
+            }
+        });
+    }
+
+    private void repeat(Runnable call) {
+        for (boolean continues = true; continues; ) {
+            long startNanos = System.nanoTime();
+            try {
+                call.run();
+                continues = continuesAfter(startNanos, null);
+            } catch (RuntimeException thrown) {
+                continues = continuesAfter(startNanos, thrown);
+            }
         }
     }
 
-    private void next() {
-        long startNanos = System.nanoTime();
-        var unused = call.get().whenComplete((result, thrown) -> {
-            micros.recordValue((System.nanoTime() - startNanos) / 1_000);
-            if (thrown != null) {
-                failure = thrown;
-            }
-            if (isStopped || thrown != null) {
-                ended.countDown();
-            } else {
-                next();
-            }
-        });
+    private boolean continuesAfter(long startNanos, @Nullable Throwable thrown) {
+        micros.recordValue((System.nanoTime() - startNanos) / 1_000);
+        if (thrown != null) {
+            failure = thrown;
+        }
+        boolean continues = !isStopped && thrown == null;
+        if (!continues) {
+            ended.countDown();
+        }
+        return continues;
     }
 
     void stop() {

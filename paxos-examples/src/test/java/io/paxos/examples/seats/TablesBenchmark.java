@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -143,20 +144,25 @@ final class TablesBenchmark {
         return ThreadLocalRandom.current().nextInt(count);
     }
 
+    private static byte[] drawCommand(int accounts) {
+        return TransferMachine.transfer(draw(accounts), draw(accounts));
+    }
+
+    private static Function<Rows, Account> drawUpdate(Table<Integer, Account> table, int accounts) {
+        int from = draw(accounts);
+        int to = draw(accounts);
+        return rows -> {
+            rows.put(table, to, new Account(centsOf(rows, table, to) + 1));
+            return rows.put(table, from, new Account(centsOf(rows, table, from) - 1));
+        };
+    }
+
     private ClosedLoad commands(int node, int inFlight, int accounts) {
-        return new ClosedLoad(
-                inFlight, () -> plain.get(node).submit(TransferMachine.transfer(draw(accounts), draw(accounts))));
+        return ClosedLoad.ofFutures(inFlight, () -> plain.get(node).submit(drawCommand(accounts)));
     }
 
     private ClosedLoad updates(int node, int inFlight, Table<Integer, Account> table, int accounts) {
-        return new ClosedLoad(inFlight, () -> {
-            int from = draw(accounts);
-            int to = draw(accounts);
-            return tables.get(node).updateAsync(rows -> {
-                rows.put(table, to, new Account(centsOf(rows, table, to) + 1));
-                return rows.put(table, from, new Account(centsOf(rows, table, from) - 1));
-            });
-        });
+        return ClosedLoad.ofFutures(inFlight, () -> tables.get(node).updateAsync(drawUpdate(table, accounts)));
     }
 
     private static long centsOf(Rows rows, Table<Integer, Account> table, int id) {
@@ -214,9 +220,13 @@ final class TablesBenchmark {
     }
 
     private void measureLatencies() throws InterruptedException {
+        Tables follower = tables.get(followerIn(nodes));
+        PaxosNode plainFollower = plain.get(followerIn(plain));
+        Runnable update = () -> follower.update(drawUpdate(ACCOUNTS, ROWS));
+        Runnable command = () -> plainFollower.submitAndWait(drawCommand(ROWS), Duration.ofSeconds(10));
         for (int callers : List.of(1, 16)) {
-            double millis = worstAt(50, finish(List.of(updates(followerIn(nodes), callers, ACCOUNTS, ROWS))));
-            double divisor = worstAt(50, finish(List.of(commands(followerIn(plain), callers, ROWS))));
+            double millis = worstAt(50, finish(List.of(ClosedLoad.ofThreads(callers, update))));
+            double divisor = worstAt(50, finish(List.of(ClosedLoad.ofThreads(callers, command))));
             add("median ms on a follower, callers: " + callers, millis, divisor);
         }
     }

@@ -36,7 +36,7 @@ public final class UpdateBatcher {
     public static final int CALLS_MAX = 16_384;
 
     /** An update that loses once more asks for a turn. */
-    static final int LOSSES_WITHOUT_TURN = 2;
+    static final int LOSSES_WITHOUT_TURN = 1;
 
     private static final int BATCHES_MAX = 64;
     private static final long IN_FLIGHT_BYTES_MAX = 4 << 20;

@@ -49,7 +49,6 @@ public final class TableRuntime {
         timer.setDaemon(true);
         timer.setUncaughtExceptionHandler((ended, thrown) -> fail(thrown));
         timer.start();
-        updates.startThread();
     }
 
     public PaxosNode node() {

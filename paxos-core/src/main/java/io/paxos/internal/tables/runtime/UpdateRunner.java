@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the {@link UpdateBatcher} its thread, and connects it to the node. Thread-safe.
  *
- * <p>One thread runs all functions. If one of them is slow, {@link #tick} leaves that thread to it, and starts another.
+ * <p>One thread runs the batches and completes the futures. The updates that callbacks start therefore share the next
+ * batch. If a function is slow, {@link #tick} ends its batch without it, and another thread takes over.
  */
 final class UpdateRunner {
     /** A function that has run this long no longer delays other updates. */
@@ -41,8 +42,7 @@ final class UpdateRunner {
     private final PaxosNode node;
     private final TableReplica replica;
     private final BatchSender sender;
-    private final String threadName;
-    private final CallbackDispatcher callbacks;
+    private final CallbackDispatcher threads;
     private final Consumer<Throwable> onError;
 
     // Guarded by this object's monitor.
@@ -50,8 +50,9 @@ final class UpdateRunner {
     private final Map<UpdateAttempt, Long> slowSinceMillis = new LinkedHashMap<>();
     private @Nullable UpdateAttempt running;
     private long runningSinceMillis;
-    private boolean isWaiting;
-    private boolean isStopped;
+
+    /** Whether a task for a batch is queued or runs. */
+    private boolean isScheduled;
 
     /** @param onError receives what this class throws on its own threads, such as a lack of memory */
     UpdateRunner(PaxosNode node, TableReplica replica, BatchSender sender, Consumer<Throwable> onError) {
@@ -59,8 +60,7 @@ final class UpdateRunner {
         this.replica = replica;
         this.sender = sender;
         this.onError = onError;
-        this.threadName = "paxos-" + node.node() + "-tables";
-        this.callbacks = new CallbackDispatcher(threadName, null, onError);
+        this.threads = new CallbackDispatcher("paxos-" + node.node() + "-tables", null, onError);
         this.batcher = new UpdateBatcher(node.configuration().commandBytesMax());
     }
 
@@ -68,15 +68,8 @@ final class UpdateRunner {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
-    void startThread() {
-        Thread thread = new Thread(null, this::runBatches, threadName, 0, false);
-        thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((ended, thrown) -> onError.accept(thrown));
-        thread.start();
-    }
-
     void add(FutureCall call) {
-        if (!call.isAwaited && (callbacks.isSaturated() || callbacks.backlog() >= UpdateBatcher.CALLS_MAX)) {
+        if (threads.isSaturated() || threads.backlog() >= UpdateBatcher.CALLS_MAX) {
             String detail = "too many callbacks of updates are blocked or waiting";
             change(() -> batcher.refuse(call, new CallEnd.Refused(Outcome.Reason.OVERLOADED, detail)));
         } else {
@@ -89,82 +82,70 @@ final class UpdateRunner {
     }
 
     void stop(CallEnd.Refused reason) {
-        change(() -> {
-            isStopped = true;
-            batcher.stop(reason);
-            notifyAll();
-        });
-        callbacks.close();
+        change(() -> batcher.stop(reason));
+        threads.close();
     }
 
-    /** Makes a change under the lock. Then completes the calls that have ended. */
+    /** Makes a change under the lock. Then completes the calls that have ended, and schedules a batch if one is due. */
     private void change(Runnable step) {
         List<UpdateCall> ended;
+        boolean schedules;
         synchronized (this) {
             step.run();
-            if (isWaiting && batcher.hasWork()) {
-                isWaiting = false;
-                notifyAll();
-            }
             ended = batcher.drainEnded();
+            schedules = !isScheduled && batcher.hasWork();
+            isScheduled |= schedules;
         }
-        complete(ended);
-    }
-
-    private void complete(List<UpdateCall> ended) {
-        List<Runnable> completions = new ArrayList<>();
+        List<Runnable> tasks = new ArrayList<>();
         for (UpdateCall each : ended) {
             FutureCall call = (FutureCall) each;
             if (call.isAwaited) {
                 call.complete();
             } else {
-                completions.add(call::complete);
+                tasks.add(call::complete);
             }
         }
-        callbacks.executeAll(completions);
+        if (schedules) {
+            tasks.add(this::runBatch);
+        }
+        threads.executeAll(tasks);
     }
 
-    // ---- the thread of the functions ----
+    // ---- one batch ----
 
-    private void runBatches() {
-        while (awaitWork()) {
-            StateCapture capture = replica.capture();
-            UpdateAttempt attempt;
-            synchronized (this) {
-                batcher.open(capture, nowMillis());
-                attempt = beginNext();
-            }
-            while (attempt != null) {
-                attempt.run();
-                var unused = Thread.interrupted(); // A function must not interrupt the next one.
-                synchronized (this) {
-                    if (attempt.isDetached()) {
-                        break;
-                    }
-                    batcher.finish(attempt);
-                    attempt = beginNext();
-                }
-            }
-            if (attempt != null) {
-                finishSlow(attempt);
+    private void runBatch() {
+        synchronized (this) {
+            isScheduled = batcher.prepare();
+            if (!isScheduled) {
                 return;
             }
-            replica.discard(capture);
-            submit(batcher::close);
         }
-    }
-
-    private synchronized boolean awaitWork() {
-        while (!isStopped && !batcher.prepare()) {
-            isWaiting = true;
-            try {
-                wait();
-            } catch (InterruptedException late) {
-                // A function has given its thread to code that interrupts it. Only a stop ends this thread.
+        StateCapture capture = replica.capture();
+        UpdateAttempt attempt;
+        synchronized (this) {
+            batcher.open(capture, nowMillis());
+            attempt = beginNext();
+        }
+        while (attempt != null) {
+            attempt.run();
+            var unused = Thread.interrupted(); // A function must not interrupt the next one.
+            synchronized (this) {
+                if (attempt.isDetached()) {
+                    break;
+                }
+                batcher.finish(attempt);
+                attempt = beginNext();
             }
         }
-        isWaiting = false;
-        return !isStopped;
+        if (attempt != null) {
+            finishSlow(attempt);
+            return;
+        }
+        replica.discard(capture);
+        submit(() -> {
+            isScheduled = false;
+            return batcher.close();
+        });
     }
 
     private @Nullable UpdateAttempt beginNext() {
@@ -203,7 +184,7 @@ final class UpdateRunner {
 
     // ---- the timer ----
 
-    /** Ends overdue calls, looks up unknown outcomes, and replaces the thread of a slow function. */
+    /** Ends overdue calls, looks up unknown outcomes, and ends the batch of a slow function. */
     void tick() {
         List<UpdateBatcher.Lookup> lookups = new ArrayList<>();
         change(() -> lookups.addAll(batcher.tick(nowMillis())));
@@ -214,16 +195,14 @@ final class UpdateRunner {
     private @Nullable PendingBatch detachIfSlow() {
         UpdateAttempt slow = running;
         if (slow == null
-                || isStopped
                 || nowMillis() - runningSinceMillis < SLOW_MILLIS
                 || slowSinceMillis.size() >= SLOW_THREADS_MAX) {
             return null;
         }
         running = null;
         slowSinceMillis.put(slow, runningSinceMillis);
-        PendingBatch earlier = batcher.detach(slow);
-        startThread();
-        return earlier;
+        isScheduled = false;
+        return batcher.detach(slow);
     }
 
     synchronized boolean isIdle() {

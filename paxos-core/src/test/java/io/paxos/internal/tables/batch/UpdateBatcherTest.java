@@ -168,7 +168,7 @@ class UpdateBatcherTest {
     }
 
     @Test
-    void theThirdLossAsksForATurnAndATimeoutNamesTheRow() {
+    void theSecondLossAsksForATurnAndATimeoutNamesTheRow() {
         var call = new Increment(2, 1);
         batcher.add(call);
         List<Boolean> wantsTurn = new ArrayList<>();
@@ -183,7 +183,7 @@ class UpdateBatcherTest {
         }
         batcher.tick(DEADLINE_MILLIS);
 
-        assertEquals(List.of(false, false, true), wantsTurn);
+        assertEquals(List.of(false, true, true), wantsTurn);
         var end = (CallEnd.TimedOut) call.end();
         assertEquals("it has lost 3 conflicts", end.detail());
         assertArrayEquals(keyOf(1), end.contendedKey());
