@@ -5,6 +5,7 @@ import static io.paxos.internal.base.Checks.checkPresent;
 import static io.paxos.internal.base.Checks.checkState;
 
 import io.paxos.CommandTooLargeException;
+import io.paxos.ReadLevel;
 import io.paxos.internal.tables.batch.RowSource;
 import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.state.KeySpan;
@@ -37,6 +38,7 @@ public final class Rows {
 
     private final Consumer<Table<?, ?>> onUse;
     private @Nullable Thread owner = Thread.currentThread();
+    private long slot = -1;
 
     /** @param onUse receives each table that the function uses */
     Rows(TableDeclarations declarations, RowSource source, Consumer<Table<?, ?>> onUse) {
@@ -109,6 +111,22 @@ public final class Rows {
      */
     public <E> void emit(Codec<E> codec, E event) {
         requireUpdate().emit(codec.encode(event));
+    }
+
+    /**
+     * Returns the last slot of the log that these rows include. Use it for {@link ReadLevel#atLeast(long)} on another
+     * node, or to start a {@code LogConsumer} after these rows.
+     *
+     * @throws IllegalStateException in an update or a watch
+     */
+    public long slot() {
+        checkState(slot >= 0, "only the rows of Tables.read have a slot");
+        return slot;
+    }
+
+    Rows atSlot(long lastSlot) {
+        slot = lastSlot;
+        return this;
     }
 
     private void use(Table<?, ?> table) {

@@ -52,12 +52,12 @@ public final class Scan<K, V> implements Iterable<Map.Entry<K, V>> {
         return within(span.atLeast(table.encodeKey(key)));
     }
 
-    /** Keeps the keys above this one, in either direction. Pass the last key of a page to get the next page. */
+    /** Keeps the keys above this one, in either direction. For the next ascending page, pass the last key. */
     public Scan<K, V> after(K key) {
         return within(span.after(table.encodeKey(key)));
     }
 
-    /** Keeps the keys below this one, in either direction. */
+    /** Keeps the keys below this one, in either direction. For the next descending page, pass the last key. */
     public Scan<K, V> before(K key) {
         return within(span.before(table.encodeKey(key)));
     }

@@ -4,6 +4,7 @@ package io.paxos.tables;
 import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.Outcome;
+import io.paxos.PaxosException;
 import io.paxos.internal.base.Sha256;
 import io.paxos.internal.tables.batch.CallFailures;
 import io.paxos.internal.tables.batch.UpdateAttempt;
@@ -13,6 +14,7 @@ import io.paxos.internal.tables.state.TableLimits;
 import io.paxos.typed.Codec;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
@@ -73,8 +75,9 @@ final class StoredRequest<R extends @Nullable Object> {
                     ? null
                     : results.decode(Arrays.copyOfRange(stored, HASH_BYTES + 1, stored.length));
         } catch (IllegalArgumentException refused) {
-            String message = "an earlier call has committed this request, but its result cannot be decoded: ";
-            throw new TableException(TableException.Reason.INCOMPATIBLE, message + refused.getMessage(), refused);
+            PaxosException committed = CallFailures.of(new Outcome.DoneResultGone(Optional.empty()));
+            committed.initCause(refused);
+            throw committed;
         }
     }
 

@@ -124,11 +124,24 @@ public final class Table<K, V> {
         }
     }
 
-    /** Refuses a value that could not be read again. */
+    /** Refuses a value that could not be read again in full, such as a subclass with further fields. */
     byte[] encodeValue(V value) {
         byte[] bytes = requireSize("a value", values.encode(value), TableLimits.VALUE_BYTES_MAX);
-        var unused = values.decode(bytes.clone());
+        V decoded;
+        try {
+            decoded = values.decode(bytes.clone());
+        } catch (IllegalArgumentException refused) {
+            throw new IllegalArgumentException(unreadable(value) + refused.getMessage(), refused);
+        }
+        if (isJson() && !decoded.equals(value)) {
+            Set<String> lost = JsonFormat.get().lostFields(bytes, values.encode(decoded), Set.of());
+            checkArgument(lost.isEmpty(), unreadable(value) + "it would lose " + shortened(lost));
+        }
         return bytes;
+    }
+
+    private String unreadable(V value) {
+        return name + " could not read this " + value.getClass().getName() + " again: ";
     }
 
     private byte[] requireSize(String subject, byte[] bytes, int bytesMax) {
@@ -166,12 +179,12 @@ public final class Table<K, V> {
         return RowKeys.isRow(key) && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
-    /** Names a row for a message. The bound of a range may be no whole key. */
+    /** Names a row for a message. The bound of a range may be no whole key, and {@code toString} may throw. */
     String describe(byte[] key) {
         try {
             return "the row " + shortened(decodeKey(key)) + " of " + name;
-        } catch (TableException noKey) {
-            return "a range of " + name;
+        } catch (RuntimeException | StackOverflowError unprintable) {
+            return "some rows of " + name;
         }
     }
 

@@ -64,12 +64,12 @@ public final class TableMachine implements NodeAwareStateMachine {
     /**
      * Sets the time for which {@link Tables#updateOnce} on this node stores a result.
      *
-     * @param retention from 1 ms to 365 days. The default is one hour
+     * @param retention from 1 second to 365 days. The default is one hour
      */
     public TableMachine requestRetention(Duration retention) {
         requireUnstarted();
         Duration longest = Duration.ofMillis(TableLimits.RETENTION_MILLIS_MAX);
-        requestRetention = AllowedRange.require("requestRetention", retention, Duration.ofMillis(1), longest);
+        requestRetention = AllowedRange.require("requestRetention", retention, Duration.ofSeconds(1), longest);
         return this;
     }
 

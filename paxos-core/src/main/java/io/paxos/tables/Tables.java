@@ -8,16 +8,20 @@ import io.paxos.OverloadedException;
 import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.ReadResult;
+import io.paxos.ResultGoneException;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.Watch;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.tables.codec.JsonFormat;
 import io.paxos.internal.tables.runtime.ReadCaptures;
 import io.paxos.internal.tables.runtime.TableRuntime;
+import io.paxos.internal.tables.state.StateCapture;
 import io.paxos.typed.Codec;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +45,6 @@ import org.jspecify.annotations.Nullable;
  * whether an update has committed. It has no token; use {@link #updateOnce} to make a retry safe.
  */
 public final class Tables {
-    private static final byte[] NO_QUERY = new byte[0];
-
     final TableRuntime runtime;
     final TableDeclarations declarations;
     final boolean runsTwice;
@@ -94,8 +96,8 @@ public final class Tables {
      * <p>If the function throws, nothing is written, and the caller gets that exception. Results and exceptions always
      * come from a state that was current during the call.
      *
-     * <p>A thread of the library runs the functions of a node, one at a time. Thread locals do not reach it. A function
-     * delays other updates for about 200 ms at most, and then continues on a thread of its own.
+     * <p>A thread of the library runs the function, so thread locals do not reach it. A slow function delays the
+     * updates of other rows for about 200 ms at most, and then continues next to them.
      *
      * @return the result of the run that has committed; may be null
      * @throws PaxosException if the update has not completed. An interrupted caller keeps its interrupt status
@@ -118,7 +120,8 @@ public final class Tables {
      * Like {@link #update}, and stores the result as JSON under an id. A repetition on any node returns that result,
      * and changes nothing. This holds for the {@link TableMachine#requestRetention}.
      *
-     * <p>An exception is not stored, so a repetition runs the function again. Return a final refusal as a value.
+     * <p>An exception is not stored, so a repetition runs the function again. Return a final refusal as a value. If
+     * this code cannot decode the stored result, the call throws a {@link ResultGoneException}.
      *
      * @param requestId unique among all callers, such as an HTTP {@code Idempotency-Key}; 1 to 1,024 bytes
      * @param fingerprint the content of the request. The same id with another fingerprint fails with
@@ -165,14 +168,17 @@ public final class Tables {
         Objects.requireNonNull(function, "function");
         checkArgument(level.timeMicros() == 0, "tables keep no past states, so they cannot be read at a time");
         FunctionScope.requireOutside();
+        ReadResult<StateCapture> state;
         try {
-            var unused = runtime.node().queryAndWait(level, NO_QUERY, timeout);
+            state = runtime.capture(level, timeout);
+        } catch (TimeoutException late) {
+            throw new TableException(TableException.Reason.TIMEOUT, "the node has not answered a read in time", late);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new TableException(TableException.Reason.TIMEOUT, "the caller of a read was interrupted");
         }
-        try (ReadCaptures.OpenCapture capture = runtime.reads().open()) {
-            return FunctionScope.run(function, new Rows(declarations, capture, table -> {}));
+        try (ReadCaptures.OpenCapture capture = runtime.reads().open(state.value())) {
+            return FunctionScope.run(function, new Rows(declarations, capture, table -> {}).atSlot(state.slot()));
         }
     }
 
@@ -181,28 +187,27 @@ public final class Tables {
      * while the listener is busy. Never blocks. {@link PaxosNode#watch} has the limits.
      *
      * @param listener runs on a thread of the library, one call at a time. It may block, and call {@link #update}. If
-     *     it throws, the watch ends
+     *     it throws an exception, the health reports that, and the listener runs again at the next change
      */
     public Watch watch(Table<?, ?> table, Consumer<Rows> listener) {
         Objects.requireNonNull(listener, "listener");
         FunctionScope.requireOutside();
-        return runtime.node().watch(table.prefix, changed -> {
-            try (ReadCaptures.OpenCapture capture = runtime.reads().open()) {
-                Rows rows = new Rows(declarations, capture, used -> {});
-                try {
-                    listener.accept(rows);
-                } finally {
-                    rows.close();
-                }
-            }
-        });
+        Object key = new Object();
+        Watch watch = runtime.node()
+                .watch(table.prefix, changed -> runtime.watches().call(key, table.name(), () -> show(listener)));
+        var unused = watch.ended()
+                .whenComplete((nothing, failure) -> runtime.watches().forget(key));
+        return watch;
     }
 
-    /**
-     * Returns a level that sees every update that has completed on this node, and all that its reads have seen. Another
-     * node can read at this level without asking the leader. {@link ReadLevel#slot} is its only content.
-     */
-    public ReadLevel currentLevel() {
-        return ReadLevel.atLeast(runtime.replica().slot());
+    private void show(Consumer<Rows> listener) {
+        try (ReadCaptures.OpenCapture capture = runtime.reads().open()) {
+            Rows rows = new Rows(declarations, capture, used -> {});
+            try {
+                listener.accept(rows);
+            } finally {
+                rows.close();
+            }
+        }
     }
 }

@@ -37,6 +37,14 @@ class OrdinaryCodeTest {
 
     record Optionals(boolean on, String note) {}
 
+    static class Wallet {
+        private long cents;
+    }
+
+    static final class Purse extends Wallet {
+        long coins = 1;
+    }
+
     private static TestCluster<TableMachine> cluster;
 
     private final String name = UUID.randomUUID().toString();
@@ -159,6 +167,20 @@ class OrdinaryCodeTest {
 
         assertThrows(IllegalArgumentException.class, () -> on(1).update(rows -> rows.put(tasks, "a", () -> {})));
         assertThrows(IllegalArgumentException.class, () -> tableOf(List.class));
+    }
+
+    @Test
+    void aPrivateFieldIsKeptAndAFieldOfASubclassIsRefused() {
+        Table<String, Wallet> wallets = tableOf(Wallet.class);
+        var wallet = new Wallet();
+        wallet.cents = 100;
+
+        on(1).update(rows -> rows.put(wallets, "a", wallet));
+        var refused = assertThrows(
+                IllegalArgumentException.class, () -> on(1).update(rows -> rows.put(wallets, "a", new Purse())));
+
+        assertEquals(100, on(2).read(rows -> rows.get(wallets, "a")).orElseThrow().cents);
+        assertTrue(refused.getMessage().endsWith("it would lose [coins]"), refused.getMessage());
     }
 
     @Test

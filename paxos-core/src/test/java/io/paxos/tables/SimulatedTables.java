@@ -16,6 +16,7 @@ import io.paxos.internal.tables.batch.UpdateBatcher;
 import io.paxos.internal.tables.batch.UpdateCall;
 import io.paxos.internal.tables.runtime.ReadCaptures;
 import io.paxos.internal.tables.state.BatchSender;
+import io.paxos.internal.tables.state.RowKeys;
 import io.paxos.internal.tables.state.StateCapture;
 import io.paxos.internal.tables.state.TableReplica;
 import io.paxos.typed.Codec;
@@ -100,7 +101,7 @@ final class SimulatedTables {
 
     void read(TableHistory.Call call, long timeoutMillis) {
         var caller = new SimulatedReads.Caller(
-                new byte[0],
+                RowKeys.prefixOf("a"),
                 (result, slot) -> after(1, () -> {
                     if (result == null) {
                         run.onEnd(call, TableHistory.End.NO_EFFECT, null);
@@ -143,7 +144,7 @@ final class SimulatedTables {
     private void detachSometimes(UpdateAttempt attempt) {
         if (run.hasFaults() && !attempt.isDetached() && random.nextInt(80) == 0) {
             isRunning = false;
-            send(batcher.detach(attempt));
+            send(batcher.detach(attempt, nowMillis()));
         }
     }
 

@@ -61,9 +61,8 @@ class TableOperationsTest {
             IntStream.range(0, 10).forEach(key -> assertTrue(tryPut(tables, key)));
 
             PaxosNode small = cluster.restart(cluster.node(3), () -> new TableMachine().bytesMax(50_000));
-            cluster.await(
-                    "n1 knows the quota", () -> reports(cluster.node(1), "50000 bytes, which follows the heap of n3"));
-            cluster.await("n3 reports its heap", () -> reports(small, "the heap of this node offers only 50000"));
+            cluster.await("n1 knows the quota", () -> reports(cluster.node(1), "50000 bytes, which n3 sets"));
+            cluster.await("n3 reports its heap", () -> reports(small, "this node offers only 50000"));
 
             assertFalse(tryPut(tables, 10));
             assertTrue(tryPut(tables, 0), "a replacement of the same size");

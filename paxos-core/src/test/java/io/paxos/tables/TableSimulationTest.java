@@ -135,8 +135,8 @@ class TableSimulationTest {
                 new Trap(
                         "a slow function keeps what it has seen of its batch",
                         "batch.UpdateAttempt",
-                        "isClosed |= seesOwnBatch;",
-                        "reads.values().removeIf(read -> read.source() >= 0);"));
+                        "if (seesOwnBatch) {",
+                        "reads.values().removeIf(read -> read.source() >= 0); if (false) {"));
     }
 
     @Tag("planted")

@@ -3,6 +3,7 @@ package io.paxos.tables;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.CommandTooLargeException;
 import io.paxos.InvalidCommandException;
 import io.paxos.ReadLevel;
+import io.paxos.ResultGoneException;
 import io.paxos.Watch;
 import io.paxos.testing.TestCluster;
 import io.paxos.typed.Codec;
@@ -26,7 +28,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -211,7 +218,8 @@ class TablesTest {
         });
 
         assertEquals(1, seen);
-        for (ReadLevel level : List.of(on(1).currentLevel(), ReadLevel.LEASED, ReadLevel.LOCAL)) {
+        for (ReadLevel level : List.of(
+                ReadLevel.atLeast(on(1).<Long>read(ReadLevel.LOCAL, Rows::slot)), ReadLevel.LEASED, ReadLevel.LOCAL)) {
             assertEquals(Optional.of(2L), on(2).read(level, rows -> rows.get(numbers, "a")));
         }
         assertThrows(IllegalArgumentException.class, () -> on(1).read(ReadLevel.at(Instant.now()), rows -> 0));
@@ -278,6 +286,102 @@ class TablesTest {
         gate.complete(null);
 
         assertEquals(1, slow.join());
+    }
+
+    @Test
+    void aFunctionSeesOneStateWhileOthersCommit() {
+        on(1).update(rows -> increment(rows, "a"));
+        var entered = new CompletableFuture<Boolean>();
+        var gate = new CompletableFuture<Void>();
+        var differences = new AtomicLong();
+        CompletableFuture<Long> reader = on(1).updateAsync(rows -> {
+            long before = rows.get(numbers, "a").orElseThrow();
+            entered.complete(true);
+            gate.join();
+            return differences.addAndGet(rows.get(numbers, "a").orElseThrow() - before);
+        });
+        entered.join();
+
+        on(2).update(rows -> increment(rows, "a"));
+        cluster.node(1).catchUp().join();
+        gate.complete(null);
+
+        assertEquals(0, reader.join());
+    }
+
+    @Test
+    void aTableThatAFailedUpdateHasCreatedDoesNotExist() {
+        assertThrows(ArithmeticException.class, () -> on(1).update(rows -> {
+            increment(rows, "a");
+            increment(rows, "a");
+            throw new ArithmeticException();
+        }));
+        on(2).update(rows -> rows.put(Table.of(name, Long.class, Codec.LONG), 1L, 1L));
+
+        assertThrows(TableException.class, () -> on(1).update(rows -> increment(rows, "a")));
+    }
+
+    @Test
+    void aMessageSurvivesAKeyThatCannotBePrinted() {
+        record Unprintable(int number) {
+            @Override
+            public String toString() {
+                throw new UnsupportedOperationException();
+            }
+        }
+        Table<Unprintable, Long> table = Table.of("t", Unprintable.class, Codec.LONG);
+
+        assertEquals("some rows of t", table.describe(table.encodeKey(new Unprintable(1))));
+        assertEquals("the row a?b of " + name, numbers.describe(numbers.encodeKey("a\nb")));
+    }
+
+    @Test
+    void aSlowFunctionWinsAgainstQuickOnesOfItsOwnNode() {
+        var isOver = new AtomicBoolean();
+        var quick = CompletableFuture.runAsync(
+                () -> {
+                    while (!isOver.get()) {
+                        on(1).update(rows -> increment(rows, "a"));
+                    }
+                },
+                task -> new Thread(task).start());
+        try {
+            on(1).update(rows -> {
+                long before = rows.get(numbers, "a").orElse(0L);
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(250));
+                return rows.put(numbers, "a", before + 1_000_000_000);
+            });
+        } finally {
+            isOver.set(true);
+        }
+
+        quick.join();
+        assertEquals(1, valueOf("a").orElseThrow() / 1_000_000_000);
+    }
+
+    @Test
+    void aWatchSurvivesAnExceptionAndTheHealthNamesIt() {
+        var seen = new AtomicLong();
+        BooleanSupplier isReported =
+                () -> cluster.node(2).health().toString().contains("the watch of the table " + name);
+        Watch watch =
+                on(2).watch(numbers, rows -> seen.set(rows.get(numbers, "a").orElseThrow()));
+        cluster.await("the health names the watch", isReported);
+
+        on(1).update(rows -> increment(rows, "a"));
+
+        cluster.await("the watch has recovered", () -> seen.get() == 1 && !isReported.getAsBoolean());
+        watch.close();
+    }
+
+    @Test
+    void aStoredResultOfAnotherTypeIsReportedAsCommitted() {
+        on(1).updateOnce(name, "", Long.class, rows -> 5L);
+
+        var gone =
+                assertThrows(ResultGoneException.class, () -> on(2).updateOnce(name, "", Boolean.class, rows -> true));
+
+        assertInstanceOf(IllegalArgumentException.class, gone.getCause());
     }
 
     @Test

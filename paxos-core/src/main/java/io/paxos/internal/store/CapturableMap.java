@@ -218,7 +218,7 @@ public final class CapturableMap {
     }
 
     /** Declares that no thread reads the view any more. For the newest capture, that saves later copies. */
-    public void release(View view) {
+    public void discard(View view) {
         if (view.map == this && view.generation == sharedGeneration) {
             sharedGeneration = view.sharedBefore;
         }

@@ -155,7 +155,7 @@ class CapturableMapTest {
     }
 
     @Test
-    void viewsKeepTheirEntriesWhileOthersAreReleased() {
+    void viewsKeepTheirEntriesWhileOthersAreDiscarded() {
         var random = new SplittableRandom(1);
         var map = new CapturableMap();
         TreeMap<byte[], byte[]> plain = new TreeMap<>(Arrays::compareUnsigned);
@@ -173,7 +173,7 @@ class CapturableMapTest {
             open.add(Map.entry(map.view(), new TreeMap<>(plain)));
             open.forEach(each -> assertLookups(each.getValue(), each.getKey(), random));
             while (!open.isEmpty() && random.nextInt(open.size() + 1) > 0) {
-                map.release(open.remove(random.nextInt(open.size())).getKey());
+                map.discard(open.remove(random.nextInt(open.size())).getKey());
             }
         }
     }

@@ -21,12 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The oldest supported version of each dependency works, and an older one is refused at the start. */
 @Tag("slow")
 class OldestDependenciesIT {
     private static final Pattern DEPENDENCY =
-            Pattern.compile("(org/slf4j|io/netty|org/rocksdb|org/sqlite|io/micrometer|io/opentelemetry)/.*");
+            Pattern.compile("(org/slf4j|io/netty|org/rocksdb|org/sqlite|io/micrometer|io/opentelemetry"
+                    + "|tools/jackson|com/fasterxml)/.*");
 
     private static final List<Path> LIBRARY =
             List.of(Path.of("../paxos-core/target/classes"), Path.of("../paxos-transport-netty/target/classes"));
@@ -102,6 +104,27 @@ class OldestDependenciesIT {
             }
             """;
 
+    private static final String TABLES = """
+            import io.paxos.tables.*;
+            import io.paxos.testing.TestCluster;
+            import io.paxos.typed.Codec;
+
+            public class Records {
+                record Note(String text) {}
+
+                public static void main(String[] arguments) {
+                    try (var cluster = TestCluster.of(1, TableMachine::new)) {
+                        Tables tables = cluster.machine(cluster.node(1)).tables();
+                        var numbers = Table.of("numbers", String.class, Codec.LONG);
+                        System.out.print("binary " + tables.update(rows -> rows.put(numbers, "a", 7L)) + "\\n");
+                        var notes = Table.of("notes", String.class, Note.class);
+                        Note note = tables.update(rows -> rows.put(notes, "a", new Note((char) 0xd83c + "x")));
+                        System.out.println("JSON " + tables.read(rows -> rows.get(notes, "a").get().equals(note)));
+                    }
+                }
+            }
+            """;
+
     @TempDir
     Path home;
 
@@ -143,6 +166,33 @@ class OldestDependenciesIT {
         assertEquals(
                 List.of("RocksDB, live true, metric 1.0", "SQLite 1, live true, metric 1.0"),
                 run.output().lines().filter(line -> !line.startsWith("SLF4J")).toList());
+    }
+
+    private Tools.Run runTables(String... jacksonJars) throws IOException {
+        Path source = Files.writeString(home.resolve("Records.java"), TABLES);
+        Tools.runJdkTool("javac", "-proc:none", "-cp", classPathOf(List.of()), source.toString());
+        List<Path> classPath = new ArrayList<>(List.of(home, LIBRARY.get(0)));
+        classPath.addAll(jars("oldest", "slf4j"));
+        Stream.of(jacksonJars).forEach(jar -> classPath.add(Path.of("target", "oldest", "jackson-" + jar + ".jar")));
+        return Tools.run(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
+                "Records");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2.15.0", "3.0.0"})
+    void tablesWorkWithEitherJackson(String version) throws IOException {
+        Tools.Run run = runTables("databind-" + version, "core-" + version, "annotations-2.20");
+        assertTrue(run.isFine() && run.output().contains("binary 7\nJSON true"), run.output());
+    }
+
+    @Test
+    void withoutJacksonOnlyJsonIsRefused() throws IOException {
+        Tools.Run run = runTables();
+        assertTrue(run.output().contains("binary 7") && run.output().contains("JSON needs Jackson"), run.output());
     }
 
     /** A run covers only the common paths. */

@@ -9,6 +9,7 @@ import io.paxos.consumer.ConsumerPosition;
 import io.paxos.consumer.LogConsumer;
 import io.paxos.consumer.PageStore;
 import io.paxos.model.Entry;
+import io.paxos.tables.Rows;
 import io.paxos.tables.Table;
 import io.paxos.tables.TableException;
 import io.paxos.tables.TableMachine;
@@ -151,7 +152,8 @@ final class AuditedService {
         while (seats.heldCount() > 0) {
             Thread.sleep(50);
         }
-        long lastSlot = tables.currentLevel().slot();
+        long lastSlot = tables.read(Rows::slot);
+        tables.update(rows -> 0); // The consumer ends with this entry.
         Map<UUID, List<Seats.Change>> changes = new ConcurrentHashMap<>();
         var done = new CountDownLatch(1);
         PageStore store = new PageStore() {
@@ -168,7 +170,7 @@ final class AuditedService {
                         changes.computeIfAbsent(notice.booking(), id -> new ArrayList<>())
                                 .add(notice.change());
                     }
-                    if (entry.position().slot() >= lastSlot) {
+                    if (entry.position().slot() > lastSlot) {
                         done.countDown();
                     }
                 }

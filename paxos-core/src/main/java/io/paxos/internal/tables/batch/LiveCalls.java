@@ -101,13 +101,13 @@ final class LiveCalls {
         }
         String detail =
                 switch (call.stage) {
-                    case QUEUED -> call.losses > 0 ? "it has lost " + call.losses + " conflicts" : "it was queued";
+                    case QUEUED -> "it was queued";
                     case RUNNING -> "its function was still running";
-                    case WAITING -> "it waited for the verdict of an earlier update";
+                    case WAITING -> "it waited for an earlier update";
                     case SENT -> "the log has not confirmed its reads";
                 };
-        boolean isContended = call.stage != UpdateCall.Stage.RUNNING;
-        giveUp(call, new CallEnd.TimedOut(detail, isContended ? call.contendedKey : null), "its timeout has passed");
+        detail = call.losses == 0 ? detail : "it has lost " + call.losses + " conflicts, and " + detail;
+        giveUp(call, new CallEnd.TimedOut(detail, call.contendedKey), "its timeout has passed");
     }
 
     /** Ends a call without a verdict. The given end holds only if none of its attempts can commit. */

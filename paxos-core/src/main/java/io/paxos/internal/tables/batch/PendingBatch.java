@@ -36,6 +36,11 @@ public final class PendingBatch {
     @Nullable
     CommandToken token;
 
+    PendingBatch(long number, UpdateAttempt attempt) {
+        this.number = number;
+        this.version = attempt.version;
+    }
+
     PendingBatch(long number, StateCapture capture) {
         this.number = number;
         this.version = capture.version();
@@ -47,6 +52,10 @@ public final class PendingBatch {
         bytes += updateBytes;
         rows += update.rows();
         deadlineMillis = Math.max(deadlineMillis, call.deadlineMillis);
+    }
+
+    boolean claimsWriteOf(UpdateRecord update) {
+        return !claims.isEmpty() && update.writes().stream().anyMatch(write -> claims.contains(write.key()));
     }
 
     /** Encodes the command. Any thread may call this after the batcher has returned the batch. */

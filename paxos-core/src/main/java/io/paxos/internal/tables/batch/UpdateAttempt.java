@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.batch;
 
+
 import static io.paxos.internal.base.Checks.checkPresent;
-import static io.paxos.internal.base.Checks.checkState;
 
 import io.paxos.Outcome;
 import io.paxos.internal.tables.state.KeySpan;
@@ -33,7 +33,7 @@ public final class UpdateAttempt implements RowSource {
     private static final NavigableMap<byte[], PendingWrite> NO_WRITES = new TreeMap<>(KeySpan.ORDER);
 
     final UpdateCall call;
-    private final StateCapture capture;
+    final long version;
     private final PendingBatch batch;
     private final long bytesMax;
 
@@ -41,6 +41,9 @@ public final class UpdateAttempt implements RowSource {
     private final TreeMap<byte[], Write> writes = new TreeMap<>(KeySpan.ORDER);
     private final List<RecordingCursor> cursors = new ArrayList<>();
     private final List<byte[]> events = new ArrayList<>();
+
+    /** Null after the function has returned or was closed, because a capture keeps replaced rows in the heap. */
+    private @Nullable StateCapture capture;
 
     private NavigableMap<byte[], PendingWrite> pending;
     private boolean seesOwnBatch;
@@ -66,6 +69,7 @@ public final class UpdateAttempt implements RowSource {
             long bytesMax) {
         this.call = call;
         this.capture = capture;
+        this.version = capture.version();
         this.batch = batch;
         this.pending = pending;
         this.bytesMax = bytesMax;
@@ -88,6 +92,7 @@ public final class UpdateAttempt implements RowSource {
         for (RecordingCursor cursor : cursors) {
             scans.add(cursor.toRead());
         }
+        capture = null;
         result = end;
         record = new UpdateRecord(
                 call.losses >= UpdateBatcher.LOSSES_WITHOUT_TURN,
@@ -105,15 +110,13 @@ public final class UpdateAttempt implements RowSource {
         return checkPresent(record, "the function has not returned");
     }
 
-    StateCapture capture() {
-        return capture;
-    }
-
     /** Continues with the capture alone. That is inconsistent with anything that it has seen of its batch. */
     synchronized void detach() {
         pending = NO_WRITES;
         isDetached = true;
-        isClosed |= seesOwnBatch;
+        if (seesOwnBatch) {
+            close();
+        }
     }
 
     /** Returns whether the batch has continued without this attempt. */
@@ -121,8 +124,9 @@ public final class UpdateAttempt implements RowSource {
         return isDetached;
     }
 
-    /** Makes each further access fail. The batcher drops the result. */
-    synchronized void close() {
+    /** Makes each further access fail. The batcher drops the result, unless it has already sent it. */
+    public synchronized void close() {
+        capture = null;
         isClosed = true;
     }
 
@@ -137,8 +141,8 @@ public final class UpdateAttempt implements RowSource {
         if (own != null) {
             return copyOf(own.value());
         }
-        PendingWrite earlier = visible(key, pending.get(key));
-        byte[] value = earlier == null ? capture.get(key) : copyOf(earlier.value());
+        PendingWrite earlier = noteAccess(key, pending.get(key));
+        byte[] value = earlier == null ? requireOpen().get(key) : copyOf(earlier.value());
         int source = earlier != null ? earlier.index() : value != null ? Read.PRESENT : Read.ABSENT;
         if (!reads.containsKey(key)) {
             countRow();
@@ -148,7 +152,7 @@ public final class UpdateAttempt implements RowSource {
     }
 
     /** Returns the write if it belongs to this batch. A write of an earlier batch makes the call wait for that one. */
-    private @Nullable PendingWrite visible(byte[] key, @Nullable PendingWrite write) {
+    private @Nullable PendingWrite noteAccess(byte[] key, @Nullable PendingWrite write) {
         if (write == null) {
             return null;
         }
@@ -165,8 +169,7 @@ public final class UpdateAttempt implements RowSource {
 
     @Override
     public synchronized byte @Nullable [] getCommitted(byte[] key) {
-        requireOpen();
-        return capture.get(key);
+        return requireOpen().get(key);
     }
 
     @Override
@@ -200,8 +203,8 @@ public final class UpdateAttempt implements RowSource {
         events.add(event);
     }
 
-    private void requireOpen() {
-        checkState(!isClosed, "this run of the function took too long, and its result will be dropped");
+    private StateCapture requireOpen() {
+        return checkPresent(capture, "this run of the function took too long, and its result will be dropped");
     }
 
     private void countRow() {
@@ -265,7 +268,7 @@ public final class UpdateAttempt implements RowSource {
 
         /** Passes one key. Returns null if its row is deleted, or if the range has ended. */
         private @Nullable StoredRow step() {
-            StoredRow captured = capture.first(rest, isDescending);
+            StoredRow captured = requireOpen().first(rest, isDescending);
             byte[] key = captured == null ? null : captured.key();
             key = nearer(nearer(key, rest.firstIn(pending, isDescending)), rest.firstIn(writes, isDescending));
             if (key == null) {
@@ -273,7 +276,7 @@ public final class UpdateAttempt implements RowSource {
                 return null;
             }
             byte[] value = captured != null && Arrays.equals(captured.key(), key) ? captured.value() : null;
-            PendingWrite earlier = visible(key, pending.get(key));
+            PendingWrite earlier = noteAccess(key, pending.get(key));
             value = earlier == null ? value : copyOf(earlier.value());
             if (value != null) {
                 countRow();

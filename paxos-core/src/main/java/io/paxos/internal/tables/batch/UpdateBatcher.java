@@ -38,7 +38,7 @@ public final class UpdateBatcher {
     /** An update that loses once more asks for a turn. */
     static final int LOSSES_WITHOUT_TURN = 1;
 
-    private static final int BATCHES_MAX = 64;
+    static final int BATCHES_MAX = 64;
     private static final long IN_FLIGHT_BYTES_MAX = 4 << 20;
 
     /** A batch takes no further update after this size or time, so that its first updates need not wait. */
@@ -51,6 +51,7 @@ public final class UpdateBatcher {
 
     private final int commandBytesMax;
     private final LiveCalls calls = new LiveCalls();
+    private final Reservations reservations = new Reservations();
     private final List<PendingBatch> inFlight = new ArrayList<>();
 
     /** Changes only between two attempts, so that the running one can read it without a lock. */
@@ -165,9 +166,10 @@ public final class UpdateBatcher {
             return false;
         }
         UpdateRecord update = attempt.record();
-        PendingBatch blocker = attempt.blocker != null ? attempt.blocker : claimantOf(update);
+        PendingBatch blocker = attempt.blocker != null ? attempt.blocker : claimantOf(attempt);
         if (blocker != null) {
             call.contendedKey = attempt.blockedKey != null ? attempt.blockedKey : call.contendedKey;
+            call.previousRun = attempt.isDetached() ? update.withoutValues() : call.previousRun;
             await(blocker, call, update);
             return false;
         }
@@ -187,16 +189,19 @@ public final class UpdateBatcher {
         return false;
     }
 
-    /** Returns the newest batch that has a waiter for a key which this update writes, or null. */
-    private @Nullable PendingBatch claimantOf(UpdateRecord update) {
-        for (int i = inFlight.size() - 1; i >= 0; i--) {
-            PendingBatch batch = inFlight.get(i);
-            if (!batch.waiters.isEmpty()
-                    && update.writes().stream().anyMatch(write -> batch.claims.contains(write.key()))) {
-                return batch;
+    /** Returns the batch that claims a key which this attempt writes, or null. A slow run is too costly to drop. */
+    private @Nullable PendingBatch claimantOf(UpdateAttempt attempt) {
+        for (int i = inFlight.size() - 1; i >= 0 && !attempt.isDetached(); i--) {
+            if (inFlight.get(i).claimsWriteOf(attempt.record())) {
+                return inFlight.get(i);
             }
         }
-        return null;
+        for (int i = 0; i < decided.size() && !attempt.isDetached(); i++) {
+            if (decided.get(i).claimsWriteOf(attempt.record())) {
+                return decided.get(i); // Its waiters run only in the next batch.
+            }
+        }
+        return reservations.claimantOf(attempt.call, attempt.record());
     }
 
     private void await(PendingBatch blocker, UpdateCall call, UpdateRecord update) {
@@ -231,8 +236,9 @@ public final class UpdateBatcher {
      * Lets the other updates continue without a slow function. Ends the open batch like {@link #close}. The function
      * keeps running, and its result goes to {@link #finishDetached}.
      */
-    public @Nullable PendingBatch detach(UpdateAttempt attempt) {
+    public @Nullable PendingBatch detach(UpdateAttempt attempt, long nowMillis) {
         attempt.detach();
+        reservations.add(attempt, nowMillis);
         return close();
     }
 
@@ -242,8 +248,15 @@ public final class UpdateBatcher {
             attempt.call.isRehearsing = false;
             attempt.close();
         }
-        PendingBatch batch = new PendingBatch(++lastBatch, attempt.capture());
-        return tryAdd(attempt, batch) ? launch(batch) : null;
+        PendingBatch batch = new PendingBatch(++lastBatch, attempt);
+        List<UpdateCall> waiters = reservations.remove(attempt);
+        if (!tryAdd(attempt, batch)) {
+            waiters.forEach(calls::defer);
+            return null;
+        }
+        batch.waiters.addAll(waiters);
+        attempt.record().addKeysTo(batch.claims);
+        return launch(batch);
     }
 
     /** Acts on the outcome of a submission or a lookup. This node must have applied a batch that is done. */
@@ -284,6 +297,7 @@ public final class UpdateBatcher {
                 case REQUESTS_FULL -> calls.end(call, new CallEnd.Full(true));
                 case LOST -> {
                     call.losses++;
+                    call.previousRun = attempt.record().withoutValues();
                     call.contendedKey = attempt.record().keyAt(verdict.item());
                     calls.defer(call);
                 }
@@ -329,6 +343,7 @@ public final class UpdateBatcher {
     public List<Lookup> tick(long nowMillis) {
         isPaused = false;
         calls.expire(nowMillis);
+        reservations.expire(nowMillis).forEach(calls::defer);
         List<Lookup> lookups = new ArrayList<>();
         for (PendingBatch batch : List.copyOf(inFlight)) {
             CommandToken token = batch.token;

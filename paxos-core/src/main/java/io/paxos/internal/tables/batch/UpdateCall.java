@@ -4,6 +4,7 @@ package io.paxos.internal.tables.batch;
 import static io.paxos.internal.base.Checks.checkPresent;
 
 import io.paxos.Outcome;
+import io.paxos.internal.tables.state.UpdateRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,10 @@ public abstract class UpdateCall {
 
     /** Whether the next run is only a test, whose result is dropped. */
     boolean isRehearsing;
+
+    /** The keys of the last run that has not committed. */
+    @Nullable
+    UpdateRecord previousRun;
 
     int losses;
     byte @Nullable [] contendedKey;

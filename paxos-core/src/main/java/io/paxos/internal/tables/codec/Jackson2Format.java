@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.codec;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -15,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class Jackson2Format extends JsonFormat {
     private final JsonMapper mapper = JsonMapper.builder()
             .findAndAddModules()
+            .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
+            .enable(MapperFeature.REQUIRE_SETTERS_FOR_GETTERS)
+            .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
+            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
             .polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)

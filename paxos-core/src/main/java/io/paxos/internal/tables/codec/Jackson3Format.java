@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.codec;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import io.paxos.typed.Codec;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationFeature;
@@ -16,6 +18,9 @@ import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 final class Jackson3Format extends JsonFormat {
     private final JsonMapper mapper = JsonMapper.builder()
             .findAndAddModules()
+            .changeDefaultVisibility(visibility -> visibility.withFieldVisibility(JsonAutoDetect.Visibility.ANY))
+            .enable(MapperFeature.REQUIRE_SETTERS_FOR_GETTERS)
+            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
             .polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build())
             .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)

@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON through Jackson 3, or else through Jackson 2. Both write ISO dates, skip unknown fields, give missing fields
- * their zero value, and never take a class name from their input. Thread-safe.
+ * JSON through Jackson 3, or else through Jackson 2. Both write ISO dates and private fields, but no computed getters.
+ * They skip unknown fields, give missing fields their zero value, and never take a class name from their input.
+ * Thread-safe.
  */
 public abstract class JsonFormat {
     private static volatile @Nullable JsonFormat found;
@@ -71,33 +73,32 @@ public abstract class JsonFormat {
      * Finds the fields that decoding and encoding a row would lose. This comparison also sees through annotations such
      * as {@code ignoreUnknown}. Null fields do not count.
      *
-     * @return sorted paths such as {@code address.zip}. The elements of an array share the path of the array
+     * @return sorted paths such as {@code address.zip}. The elements of an array share its path, because a set can
+     *     change its order. So the comparison counts how often each path occurs
      */
     public final SortedSet<String> lostFields(byte[] stored, byte[] encodedAgain, Set<String> dropped) {
-        SortedSet<String> lost = new TreeSet<>();
+        TreeMap<String, Integer> surplus = new TreeMap<>();
         if (!Arrays.equals(stored, encodedAgain)) {
-            Set<String> kept = new TreeSet<>();
             try {
-                collect("", parse(stored), dropped, lost);
-                collect("", parse(encodedAgain), null, kept);
+                forEachPath("", parse(stored), dropped, path -> surplus.merge(path, 1, Integer::sum));
+                forEachPath("", parse(encodedAgain), dropped, path -> surplus.merge(path, -1, Integer::sum));
             } catch (IOException malformed) {
                 throw new IllegalArgumentException("the row is not JSON: " + malformed.getMessage(), malformed);
             }
-            lost.removeAll(kept);
+            surplus.values().removeIf(count -> count <= 0);
         }
-        return lost;
+        return surplus.navigableKeySet();
     }
 
-    /** @param dropped the paths to omit, together with null fields; or null to collect everything */
-    private static void collect(String path, @Nullable Object json, @Nullable Set<String> dropped, Set<String> paths) {
+    private static void forEachPath(String path, @Nullable Object json, Set<String> dropped, Consumer<String> action) {
         if (json instanceof List<?> elements) {
-            elements.forEach(element -> collect(path, element, dropped, paths));
+            elements.forEach(element -> forEachPath(path, element, dropped, action));
         } else if (json instanceof Map<?, ?> fields) {
             fields.forEach((name, value) -> {
                 String field = path.isEmpty() ? name.toString() : path + "." + name;
-                if (dropped == null || (value != null && !isDropped(field, dropped))) {
-                    paths.add(field);
-                    collect(field, value, dropped, paths);
+                if (value != null && !isDropped(field, dropped)) {
+                    action.accept(field);
+                    forEachPath(field, value, dropped, action);
                 }
             });
         }

@@ -31,23 +31,25 @@ final class BudgetReporter {
 
     /**
      * Announces the budget if the log lacks it. The leader also withdraws those of former members. If its view is
-     * outdated, the member concerned announces its budget again.
+     * outdated, the member concerned announces its budget again. Requests expire only with commands, so the leader
+     * also sends one while they contribute to a warning.
      *
      * @return whether the log is up to date
      */
     boolean announceIfDue() {
-        MemberBudgets budgets = replica.usage().budgets();
+        TableUsage usage = replica.usage();
+        MemberBudgets budgets = usage.budgets();
         NodeStatus status = node.status();
         List<Integer> departed = budgets.bytesByNode().keySet().stream()
                 .filter(id -> node.isLeader() && !isMember(status, id))
                 .toList();
-        if (budgets.knows(sender) && departed.isEmpty()) {
-            return true;
-        }
-        if (announcement.isDone() && status.isReady() && isMember(status, sender.node())) {
+        boolean isCurrent = budgets.knows(sender) && departed.isEmpty();
+        boolean isDue = !isCurrent
+                || (usage.requestBytes() > 0 && node.isLeader() && !problems().isEmpty());
+        if (isDue && announcement.isDone() && status.isReady() && isMember(status, sender.node())) {
             announcement = node.execute(UpdateBatchCodec.encode(new UpdateBatch(sender, 0, departed, List.of())));
         }
-        return false;
+        return isCurrent;
     }
 
     private static boolean isMember(NodeStatus status, int id) {
@@ -60,8 +62,8 @@ final class BudgetReporter {
         TableUsage usage = replica.usage();
         long quotaBytes = usage.budgets().quotaBytes();
         if (usage.bytes() > sender.budgetBytes()) {
-            return List.of("the tables use " + usage.bytes() + " bytes, but the heap of this node offers only "
-                    + sender.budgetBytes() + "; raise its -Xmx, or delete rows");
+            return List.of("the tables use " + usage.bytes() + " bytes, but this node offers only "
+                    + sender.budgetBytes() + "; raise its heap or bytesMax, or delete rows");
         }
         if (usage.bytes() >= quotaBytes / 100 * WARNING_PERCENT) {
             return List.of(describeUse(usage, false));
@@ -75,7 +77,8 @@ final class BudgetReporter {
         String quota = usage.budgets().describeQuota();
         return ofRequests
                 ? "the stored requests use " + usage.requestBytes() + " bytes, and may use half of " + quota
-                        + "; shorten requestRetention, or raise that heap"
-                : "the tables use " + usage.bytes() + " bytes of " + quota + "; delete rows, or raise that heap";
+                        + "; shorten requestRetention, or raise that node's heap or bytesMax"
+                : "the tables use " + usage.bytes() + " bytes of " + quota
+                        + "; delete rows, or raise that node's heap or bytesMax";
     }
 }

@@ -14,16 +14,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The captures of the reads in progress. Each keeps replaced rows in the heap. If those exceed this node's budget
- * together, the oldest reads fail. A single read never does. Thread-safe.
+ * The captures of reads and slow functions. Each keeps replaced rows in the heap. If those exceed this node's budget
+ * together, the oldest ones end. A single one never does. Thread-safe.
  */
 public final class ReadCaptures {
     /** The rows of one read. */
     public final class OpenCapture implements RowSource, AutoCloseable {
         private final TableUsage usage;
+        private final Runnable onEvicted;
         private volatile @Nullable StateCapture capture;
 
-        private OpenCapture(StateCapture capture) {
+        private OpenCapture(StateCapture capture, Runnable onEvicted) {
+            this.onEvicted = onEvicted;
             this.capture = capture;
             this.usage = capture.usage();
         }
@@ -86,15 +88,31 @@ public final class ReadCaptures {
     }
 
     /** Captures the current state. */
-    public synchronized OpenCapture open() {
-        OpenCapture newest = new OpenCapture(replica.capture());
-        while (open.size() > 1 && keepsTooMuch(newest.usage)) {
-            OpenCapture oldest = open.iterator().next();
-            oldest.capture = null;
-            open.remove(oldest);
-        }
+    public OpenCapture open() {
+        return open(replica.capture());
+    }
+
+    /** Takes over a recent capture. */
+    public OpenCapture open(StateCapture capture) {
+        return open(capture, () -> {});
+    }
+
+    /** @param onEvicted drops any other reference to the capture */
+    synchronized OpenCapture open(StateCapture capture, Runnable onEvicted) {
+        trim(capture.usage());
+        OpenCapture newest = new OpenCapture(capture, onEvicted);
         open.add(newest);
         return newest;
+    }
+
+    /** Ends the oldest captures until the others fit into the budget. */
+    synchronized void trim(TableUsage current) {
+        while (open.size() > 1 && keepsTooMuch(current)) {
+            OpenCapture oldest = open.iterator().next();
+            oldest.capture = null;
+            oldest.onEvicted.run();
+            open.remove(oldest);
+        }
     }
 
     /** A capture keeps at most its whole state, and at most the rows that were replaced before the next capture. */
@@ -112,7 +130,7 @@ public final class ReadCaptures {
     }
 
     private static long keptBy(TableUsage capture, TableUsage next) {
-        return Math.min(capture.bytes(), next.replacedBytes() - capture.replacedBytes());
+        return Math.min(capture.bytes(), Math.max(0, next.replacedBytes() - capture.replacedBytes()));
     }
 
     private synchronized void remove(OpenCapture capture) {

@@ -3,16 +3,22 @@ package io.paxos.internal.tables.runtime;
 
 import io.paxos.Outcome;
 import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import io.paxos.ReadResult;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.tables.batch.CallEnd;
 import io.paxos.internal.tables.state.BatchSender;
+import io.paxos.internal.tables.state.StateCapture;
 import io.paxos.internal.tables.state.TableReplica;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +36,7 @@ public final class TableRuntime {
     private final UpdateRunner updates;
     private final BudgetReporter budget;
     private final ReadCaptures reads;
+    private final WatchFailures watches = new WatchFailures();
     private final Thread timer;
 
     private volatile boolean isTimerIdle;
@@ -39,9 +46,9 @@ public final class TableRuntime {
     public TableRuntime(PaxosNode node, TableReplica replica, BatchSender sender) {
         this.node = node;
         this.replica = replica;
-        this.updates = new UpdateRunner(node, replica, sender, this::fail);
-        this.budget = new BudgetReporter(node, replica, sender);
         this.reads = new ReadCaptures(replica, sender.budgetBytes());
+        this.updates = new UpdateRunner(node, replica, sender, reads, this::fail);
+        this.budget = new BudgetReporter(node, replica, sender);
         this.timer = new Thread(this::runTimer, "paxos-" + node.node() + "-tables-timer");
     }
 
@@ -55,8 +62,8 @@ public final class TableRuntime {
         return node;
     }
 
-    public TableReplica replica() {
-        return replica;
+    public WatchFailures watches() {
+        return watches;
     }
 
     public ReadCaptures reads() {
@@ -85,6 +92,18 @@ public final class TableRuntime {
         }
     }
 
+    /** Waits until the node has reached the level, and captures its state between two slots. */
+    public ReadResult<StateCapture> capture(ReadLevel level, Duration timeout)
+            throws InterruptedException, TimeoutException {
+        CallbackDispatcher.beforeBlocking();
+        try {
+            // The node ends the read at its timeout, unless this thread keeps the node from running.
+            return node.read(level, replica::capture, timeout).get(timeout.toMillis() + 1_000, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause ? cause : new CompletionException(failed);
+        }
+    }
+
     /** Describes the use of the quota, for the refusal of an update. */
     public String describeUse(boolean ofRequests) {
         return BudgetReporter.describeUse(replica.usage(), ofRequests);
@@ -95,6 +114,7 @@ public final class TableRuntime {
         long nextCheckMillis = UpdateRunner.nowMillis();
         while (!isStopped) {
             updates.tick();
+            reads.trim(replica.usage());
             long now = UpdateRunner.nowMillis();
             if (now >= nextCheckMillis) {
                 nextCheckMillis = now + (budget.announceIfDue() ? IDLE_TICK_MILLIS : 5 * TICK_MILLIS);
@@ -114,7 +134,7 @@ public final class TableRuntime {
                 + thrown.getClass().getName() + "); restart it";
         failure = reason;
         stop(Outcome.Reason.FAILED, reason);
-        LOG.error("{}: {}", node.node(), reason, thrown);
+        LOG.error("{}: the updates of tables have stopped on this node; restart it", node.node(), thrown);
     }
 
     /** Ends all updates and threads. Never blocks. */
@@ -128,6 +148,7 @@ public final class TableRuntime {
     public List<String> problems() {
         List<String> problems = new ArrayList<>(budget.problems());
         problems.addAll(updates.problems());
+        problems.addAll(watches.problems());
         Optional.ofNullable(failure).ifPresent(problems::add);
         return problems;
     }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +40,10 @@ final class UpdateRunner {
 
     private static final long HUNG_MILLIS = 10_000;
 
+    private record SlowRun(long sinceMillis, ReadCaptures.OpenCapture capture) {}
+
     private final PaxosNode node;
+    private final ReadCaptures reads;
     private final TableReplica replica;
     private final BatchSender sender;
     private final CallbackDispatcher threads;
@@ -47,7 +51,8 @@ final class UpdateRunner {
 
     // Guarded by this object's monitor.
     private final UpdateBatcher batcher;
-    private final Map<UpdateAttempt, Long> slowSinceMillis = new LinkedHashMap<>();
+    private final Map<UpdateAttempt, SlowRun> slowRuns = new LinkedHashMap<>();
+    private @Nullable StateCapture capture;
     private @Nullable UpdateAttempt running;
     private long runningSinceMillis;
 
@@ -55,7 +60,9 @@ final class UpdateRunner {
     private boolean isScheduled;
 
     /** @param onError receives what this class throws on its own threads, such as a lack of memory */
-    UpdateRunner(PaxosNode node, TableReplica replica, BatchSender sender, Consumer<Throwable> onError) {
+    UpdateRunner(
+            PaxosNode node, TableReplica replica, BatchSender sender, ReadCaptures reads, Consumer<Throwable> onError) {
+        this.reads = reads;
         this.node = node;
         this.replica = replica;
         this.sender = sender;
@@ -120,12 +127,7 @@ final class UpdateRunner {
                 return;
             }
         }
-        StateCapture capture = replica.capture();
-        UpdateAttempt attempt;
-        synchronized (this) {
-            batcher.open(capture, nowMillis());
-            attempt = beginNext();
-        }
+        UpdateAttempt attempt = openBatch(replica.capture());
         while (attempt != null) {
             attempt.run();
             var unused = Thread.interrupted(); // A function must not interrupt the next one.
@@ -141,11 +143,25 @@ final class UpdateRunner {
             finishSlow(attempt);
             return;
         }
-        replica.discard(capture);
         submit(() -> {
-            isScheduled = false;
+            replica.discard(takeCapture());
             return batcher.close();
         });
+    }
+
+    /** No local variable of {@link #runBatch} may hold the capture, because a function can hang. */
+    private synchronized @Nullable UpdateAttempt openBatch(StateCapture state) {
+        capture = state;
+        batcher.open(state, nowMillis());
+        return beginNext();
+    }
+
+    /** Ends the task of the open batch. */
+    private StateCapture takeCapture() {
+        StateCapture taken = Objects.requireNonNull(capture);
+        capture = null;
+        isScheduled = false;
+        return taken;
     }
 
     private @Nullable UpdateAttempt beginNext() {
@@ -156,7 +172,7 @@ final class UpdateRunner {
 
     private void finishSlow(UpdateAttempt attempt) {
         submit(() -> {
-            slowSinceMillis.remove(attempt);
+            Objects.requireNonNull(slowRuns.remove(attempt)).capture.close();
             return batcher.finishDetached(attempt);
         });
     }
@@ -194,15 +210,12 @@ final class UpdateRunner {
 
     private @Nullable PendingBatch detachIfSlow() {
         UpdateAttempt slow = running;
-        if (slow == null
-                || nowMillis() - runningSinceMillis < SLOW_MILLIS
-                || slowSinceMillis.size() >= SLOW_THREADS_MAX) {
+        if (slow == null || nowMillis() - runningSinceMillis < SLOW_MILLIS || slowRuns.size() >= SLOW_THREADS_MAX) {
             return null;
         }
         running = null;
-        slowSinceMillis.put(slow, runningSinceMillis);
-        isScheduled = false;
-        return batcher.detach(slow);
+        slowRuns.put(slow, new SlowRun(runningSinceMillis, reads.open(takeCapture(), slow::close)));
+        return batcher.detach(slow, nowMillis());
     }
 
     synchronized boolean isIdle() {
@@ -211,11 +224,12 @@ final class UpdateRunner {
 
     synchronized List<String> problems() {
         long now = nowMillis();
-        if (running != null && slowSinceMillis.size() >= SLOW_THREADS_MAX && now - runningSinceMillis >= SLOW_MILLIS) {
+        if (running != null && slowRuns.size() >= SLOW_THREADS_MAX && now - runningSinceMillis >= SLOW_MILLIS) {
             return List.of("the updates of tables wait, because " + (SLOW_THREADS_MAX + 1)
                     + " functions have not returned; take a thread dump");
         }
-        return slowSinceMillis.values().stream()
+        return slowRuns.values().stream()
+                .map(SlowRun::sinceMillis)
                 .filter(since -> now - since >= HUNG_MILLIS)
                 .limit(1)
                 .map(since ->

@@ -41,8 +41,8 @@ final class BatchValidator {
         return verdicts;
     }
 
-    /** Decides the next update. */
-    boolean commits(UpdateRecord update) {
+    /** Returns whether the next update commits. */
+    boolean decideNext(UpdateRecord update) {
         UpdateVerdict verdict = decide(update);
         verdicts.add(verdict);
         return verdict.isCommitted();

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A set of keys, as disjoint spans. Beyond {@link #SPANS_MAX}, it joins neighbours, and so contains further keys. That
- * is harmless, because these sets only make other updates wait.
+ * A set of keys, as disjoint spans. Beyond {@link #SPANS_MAX}, it joins adjacent ones, and so contains further keys.
+ * That is harmless, because these sets only make other updates wait.
  */
 public final class KeySpans {
     static final int SPANS_MAX = 2_048;
@@ -40,6 +40,10 @@ public final class KeySpans {
             ends.remove(spans.get(i).from());
             ends.put(spans.get(i - 1).from(), spans.get(i).to());
         }
+    }
+
+    public boolean isEmpty() {
+        return ends.isEmpty();
     }
 
     public boolean contains(byte[] key) {

@@ -47,6 +47,6 @@ public record MemberBudgets(SortedMap<Integer, Long> bytesByNode) {
     /** Describes the quota and the node that sets it. There must be a budget. */
     public String describeQuota() {
         var smallest = Collections.min(bytesByNode.entrySet(), Map.Entry.comparingByValue());
-        return "the quota of " + smallest.getValue() + " bytes, which follows the heap of n" + smallest.getKey();
+        return "the quota of " + smallest.getValue() + " bytes, which n" + smallest.getKey() + " sets";
     }
 }

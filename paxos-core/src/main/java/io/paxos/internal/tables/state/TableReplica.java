@@ -79,15 +79,9 @@ public final class TableReplica implements StateMachine {
         state = next;
     }
 
-    /**
-     * Answers the prefix of a table with a number that changes with the table. An empty query gets an empty answer, and
-     * so only waits for its read level.
-     */
+    /** Answers the prefix of a table with a number that changes with the table. */
     @Override
     public synchronized byte[] query(byte[] query) {
-        if (query.length == 0) {
-            return query;
-        }
         checkArgument(query.length == RowKeys.PREFIX_BYTES, "tables answer no queries; use Tables.read on a member");
         return ByteBuffer.allocate(Long.BYTES)
                 .putLong(state.changeVersionOf(query))
@@ -101,15 +95,10 @@ public final class TableReplica implements StateMachine {
 
     /** Declares that no thread reads the capture any more. This is optional, and saves copies in later commands. */
     public synchronized void discard(StateCapture capture) {
-        state.rows.tree().release(capture.view);
+        state.rows.tree().discard(capture.view);
     }
 
     public synchronized TableUsage usage() {
         return new TableUsage(state.rows.bytes(), state.rows.requestBytes(), state.replacedBytes, state.budgets);
-    }
-
-    /** Returns the slot of the last applied batch. */
-    public synchronized long slot() {
-        return state.slot;
     }
 }

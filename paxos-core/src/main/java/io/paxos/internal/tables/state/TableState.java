@@ -35,9 +35,6 @@ final class TableState {
     /** The highest version of a request that has expired. */
     long expiredVersion;
 
-    /** The slot of the last batch. */
-    long slot;
-
     // The remaining fields are not replicated.
 
     /** The total size of the rows that were replaced or removed. */
@@ -52,13 +49,12 @@ final class TableState {
             return List.of(); // No node of this log has seen such a state.
         }
         long nowMillis = entry.agreedTimeMillis();
-        slot = entry.position().slot();
         budgets = budgets.after(batch);
         expireRequests(nowMillis, EXPIRIES_MAX + batch.updates().size());
         turns.expire(nowMillis);
         var validator = new BatchValidator(batch, this);
         for (UpdateRecord update : batch.updates()) {
-            if (validator.commits(update)) {
+            if (validator.decideNext(update)) {
                 commit(update, nowMillis + batch.sender().retentionMillis());
                 update.events().forEach(entry::emit);
             }
@@ -116,7 +112,6 @@ final class TableState {
             out.writeLong(rows.bytes());
             out.writeLong(version);
             out.writeLong(expiredVersion);
-            out.writeLong(slot);
             SnapshotFields.writeByNode(out, budgets.bytesByNode());
             turns.writeTo(out);
         } catch (IOException impossible) {
@@ -151,7 +146,6 @@ final class TableState {
         state.version = in.readLong();
         state.restoredVersion = state.version;
         state.expiredVersion = in.readLong();
-        state.slot = in.readLong();
         state.budgets = new MemberBudgets(Collections.unmodifiableSortedMap(SnapshotFields.readByNode(in)));
         state.turns.readFrom(in);
         state.readRows(in);

@@ -56,6 +56,13 @@ public record UpdateRecord(
         return rows;
     }
 
+    /** Returns the same keys, without the heap of the values and events. */
+    public UpdateRecord withoutValues() {
+        List<Write> keys =
+                writes.stream().map(write -> new Write(write.key(), null)).toList();
+        return new UpdateRecord(wantsTurn, reads, scans, keys, List.of());
+    }
+
     /** Adds all keys that the update reads or writes. */
     public void addKeysTo(KeySpans spans) {
         reads.forEach(read -> spans.add(KeySpan.of(read.key())));

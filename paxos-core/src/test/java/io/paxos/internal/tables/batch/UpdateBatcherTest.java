@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.CommandToken;
 import io.paxos.Outcome;
 import io.paxos.internal.tables.state.BatchSender;
+import io.paxos.internal.tables.state.KeySpan;
 import io.paxos.internal.tables.state.RowKeys;
 import io.paxos.internal.tables.state.TableReplica;
 import io.paxos.internal.tables.state.UpdateBatch;
@@ -24,7 +25,9 @@ import io.paxos.model.SessionId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +39,7 @@ class UpdateBatcherTest {
             new CommandToken(SessionId.ofNode(new MemberId(new NodeId(1), new Incarnation(1L << 62))), 1, 2);
 
     private final TableReplica replica = new TableReplica(1 << 30);
-    private final UpdateBatcher batcher = new UpdateBatcher(1_000);
+    private UpdateBatcher batcher = new UpdateBatcher(1_000);
 
     /** Increments each of its rows, and returns the last new value. */
     private static final class Increment extends UpdateCall {
@@ -56,6 +59,9 @@ class UpdateBatcherTest {
             for (int row : rows) {
                 byte[] value = attempt.get(keyOf(row));
                 next = value == null ? 1 : value[0] + 1;
+                if (value != null) {
+                    value[0] = -1; // Each read gets a copy.
+                }
                 attempt.put(keyOf(row), Arrays.copyOf(new byte[] {(byte) next}, 1 + padding));
             }
             return next;
@@ -63,7 +69,7 @@ class UpdateBatcherTest {
     }
 
     private static byte[] keyOf(int row) {
-        return RowKeys.concat(RowKeys.prefixOf("t"), new byte[] {(byte) row});
+        return RowKeys.concat(RowKeys.prefixOf("t"), new byte[] {(byte) (row >> 8), (byte) row});
     }
 
     private PendingBatch run(Increment... calls) {
@@ -95,6 +101,7 @@ class UpdateBatcherTest {
         decide(run(new Increment(1), new Increment(1), last));
 
         assertEquals(new CallEnd.Returned(3), last.end());
+        assertEquals(3, replica.capture().get(keyOf(1))[0]);
         assertTrue(batcher.isIdle());
     }
 
@@ -116,12 +123,65 @@ class UpdateBatcherTest {
         List<Increment> calls = List.of(new Increment(1), new Increment(2), new Increment(3));
         calls.forEach(call -> call.padding = 400);
         var tooLarge = new Increment(4);
-        tooLarge.padding = 940;
+        tooLarge.padding = 939;
 
         assertEquals(calls.subList(0, 2), run(calls.toArray(Increment[]::new)).calls);
         assertEquals(calls.subList(2, 3), run().calls);
         assertNull(run(tooLarge));
         assertEquals(Outcome.Reason.TOO_LARGE, ((CallEnd.Refused) tooLarge.end()).reason());
+    }
+
+    @Test
+    void aVerdictDuringTheOpenBatchLetsNoUpdateOvertakeAWaiter() {
+        PendingBatch first = run(new Increment(1));
+        run(new Increment(1, 2));
+        batcher.add(new Increment(2));
+        batcher.prepare();
+        batcher.open(replica.capture(), 0);
+        decide(first);
+
+        UpdateAttempt younger = batcher.next(0);
+        younger.run();
+        batcher.finish(younger);
+
+        assertNull(batcher.close());
+    }
+
+    @Test
+    void noBatchExceedsTheUpdatesOrRowsThatApplyAccepts() {
+        batcher = new UpdateBatcher(1 << 20);
+        assertEquals(
+                1_024,
+                run(Stream.generate(Increment::new).limit(1_025).toArray(Increment[]::new))
+                        .calls
+                        .size());
+        run();
+        var fill = new Increment(IntStream.range(0, 2_000).toArray());
+        decide(run(fill));
+        for (int i = 0; i < 11; i++) {
+            batcher.add(new UpdateCall(DEADLINE_MILLIS, false) {
+                @Override
+                protected Object run(UpdateAttempt rows) {
+                    RowSource.Cursor all = rows.scan(KeySpan.startingWith(RowKeys.prefixOf("t")), false);
+                    return Stream.generate(all::next)
+                            .takeWhile(Objects::nonNull)
+                            .count();
+                }
+            });
+        }
+
+        assertEquals(9, run().calls.size());
+    }
+
+    @Test
+    void theBatchesInFlightAreBounded() {
+        List<PendingBatch> batches = IntStream.range(0, UpdateBatcher.BATCHES_MAX)
+                .mapToObj(row -> run(new Increment(row)))
+                .toList();
+
+        assertNull(run(new Increment(999)));
+        decide(batches.get(0));
+        assertEquals(1, run().calls.size());
     }
 
     @Test
@@ -185,7 +245,7 @@ class UpdateBatcherTest {
 
         assertEquals(List.of(false, true, true), wantsTurn);
         var end = (CallEnd.TimedOut) call.end();
-        assertEquals("it has lost 3 conflicts", end.detail());
+        assertEquals("it has lost 3 conflicts, and it was queued", end.detail());
         assertArrayEquals(keyOf(1), end.contendedKey());
     }
 }

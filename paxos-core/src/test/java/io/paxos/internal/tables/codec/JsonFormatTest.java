@@ -2,6 +2,7 @@
 package io.paxos.internal.tables.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -24,6 +25,16 @@ class JsonFormatTest {
     record Order(Instant at, ZonedDateTime due, Duration length, List<Item> items, int count) {}
 
     record Open(@JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) Item item) {}
+
+    static final class Secret {
+        private long cents = 7;
+    }
+
+    record Line(boolean isOpen, Secret secret) {
+        public long getTotal() {
+            return 2 * secret.cents;
+        }
+    }
 
     static Stream<JsonFormat> formats() {
         return Stream.of(Jackson2Format.create(), Jackson3Format.create());
@@ -67,10 +78,24 @@ class JsonFormatTest {
     @ParameterizedTest
     @MethodSource("formats")
     void lostFieldsAreFoundAtAnyDepth(JsonFormat format) {
-        byte[] stored =
-                "{\"a\":1,\"b\":null,\"items\":[{\"name\":\"x\"},{\"size\":2,\"old\":{\"c\":3}}]}".getBytes(UTF_8);
-        byte[] again = "{\"items\":[{\"name\":null}],\"added\":0}".getBytes(UTF_8);
+        byte[] stored = bytesOf("{'a':1,'b':null,'items':[{'name':'x'},{'name':'y','size':2,'old':{'c':3}}]}");
+        byte[] again = bytesOf("{'items':[{'name':null},{'name':'x'}],'added':0}");
 
-        assertEquals(Set.of("a", "items.size"), format.lostFields(stored, again, Set.of("old")));
+        assertEquals(Set.of("a", "items.name", "items.size"), format.lostFields(stored, again, Set.of("old")));
+    }
+
+    private static byte[] bytesOf(String json) {
+        return json.replace('\'', '"').getBytes(UTF_8);
+    }
+
+    @ParameterizedTest
+    @MethodSource("formats")
+    void aComputedGetterIsNoFieldButAPrivateFieldIs(JsonFormat format) {
+        Codec<Line> lines = format.codecOf(Line.class);
+
+        byte[] json = lines.encode(new Line(true, new Secret()));
+
+        assertArrayEquals(bytesOf("{'isOpen':true,'secret':{'cents':7}}"), json);
+        assertEquals(8, lines.decode(bytesOf("{'secret':{'cents':8}}")).secret().cents);
     }
 }

@@ -17,6 +17,7 @@ import io.paxos.model.SessionId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class ReadCapturesTest {
@@ -49,6 +50,20 @@ class ReadCapturesTest {
         }
 
         assertEquals(0, oldest.get(KEY)[0]);
+    }
+
+    @Test
+    void aSlowFunctionLosesItsCaptureWithoutAnotherRead() {
+        var evictions = new AtomicInteger();
+        for (int i = 0; i < 2; i++) {
+            replaceTheOnlyRow(i);
+            reads.open(replica.capture(), evictions::incrementAndGet);
+        }
+        replaceTheOnlyRow(2);
+
+        reads.trim(replica.usage());
+
+        assertEquals(1, evictions.get());
     }
 
     @Test

@@ -37,7 +37,7 @@ final class TableFormatsTest {
         assertEquals(GoldenFile.print(snapshot), GoldenFile.print(SampleBatches.snapshotOf(replica)));
         assertEquals(
                 replica.digest(), SampleBatches.restored(snapshot, HEAP_BYTES).digest());
-        assertEquals(-6551099124774265177L, replica.digest().orElseThrow());
+        assertEquals(865999449959307735L, replica.digest().orElseThrow());
     }
 
     @Test
