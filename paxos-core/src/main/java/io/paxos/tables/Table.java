@@ -133,7 +133,7 @@ public final class Table<K, V> {
         } catch (IllegalArgumentException refused) {
             throw new IllegalArgumentException(unreadable(value) + refused.getMessage(), refused);
         }
-        if (isJson() && !decoded.equals(value)) {
+        if (isJson()) {
             Set<String> lost = JsonFormat.get().lostFields(bytes, values.encode(decoded), Set.of());
             checkArgument(lost.isEmpty(), unreadable(value) + "it would lose " + shortened(lost));
         }

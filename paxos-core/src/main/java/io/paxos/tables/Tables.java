@@ -97,7 +97,7 @@ public final class Tables {
      * come from a state that was current during the call.
      *
      * <p>A thread of the library runs the function, so thread locals do not reach it. A slow function delays the
-     * updates of other rows for about 200 ms at most, and then continues next to them.
+     * others for about 200 ms, and then continues next to them.
      *
      * @return the result of the run that has committed; may be null
      * @throws PaxosException if the update has not completed. An interrupted caller keeps its interrupt status
@@ -168,17 +168,22 @@ public final class Tables {
         Objects.requireNonNull(function, "function");
         checkArgument(level.timeMicros() == 0, "tables keep no past states, so they cannot be read at a time");
         FunctionScope.requireOutside();
-        ReadResult<StateCapture> state;
+        ReadResult<ReadCaptures.OpenCapture> state = captureAt(level);
+        try (ReadCaptures.OpenCapture capture = state.value()) {
+            return FunctionScope.run(function, new Rows(declarations, capture, table -> {}).atSlot(state.slot()));
+        }
+    }
+
+    /** Keeps the capture itself out of the caller's frame, so that the end of a long read frees it. */
+    private ReadResult<ReadCaptures.OpenCapture> captureAt(ReadLevel level) {
         try {
-            state = runtime.capture(level, timeout);
+            ReadResult<StateCapture> state = runtime.capture(level, timeout);
+            return new ReadResult<>(runtime.reads().open(state.value()), state.slot(), state.age());
         } catch (TimeoutException late) {
             throw new TableException(TableException.Reason.TIMEOUT, "the node has not answered a read in time", late);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new TableException(TableException.Reason.TIMEOUT, "the caller of a read was interrupted");
-        }
-        try (ReadCaptures.OpenCapture capture = runtime.reads().open(state.value())) {
-            return FunctionScope.run(function, new Rows(declarations, capture, table -> {}).atSlot(state.slot()));
         }
     }
 
@@ -192,12 +197,7 @@ public final class Tables {
     public Watch watch(Table<?, ?> table, Consumer<Rows> listener) {
         Objects.requireNonNull(listener, "listener");
         FunctionScope.requireOutside();
-        Object key = new Object();
-        Watch watch = runtime.node()
-                .watch(table.prefix, changed -> runtime.watches().call(key, table.name(), () -> show(listener)));
-        var unused = watch.ended()
-                .whenComplete((nothing, failure) -> runtime.watches().forget(key));
-        return watch;
+        return runtime.watches().start(runtime.node(), table.prefix, table.name(), () -> show(listener));
     }
 
     private void show(Consumer<Rows> listener) {

@@ -378,8 +378,8 @@ class TablesTest {
     void aStoredResultOfAnotherTypeIsReportedAsCommitted() {
         on(1).updateOnce(name, "", Long.class, rows -> 5L);
 
-        var gone =
-                assertThrows(ResultGoneException.class, () -> on(2).updateOnce(name, "", Boolean.class, rows -> true));
+        var gone = assertThrows(
+                ResultGoneException.class, () -> on(2).updateOnce(name, "", Account.class, rows -> new Account(1)));
 
         assertInstanceOf(IllegalArgumentException.class, gone.getCause());
     }

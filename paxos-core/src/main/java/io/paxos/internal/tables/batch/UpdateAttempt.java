@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.batch;
 
-
 import static io.paxos.internal.base.Checks.checkPresent;
 
 import io.paxos.Outcome;

@@ -205,6 +205,7 @@ public final class UpdateBatcher {
     }
 
     private void await(PendingBatch blocker, UpdateCall call, UpdateRecord update) {
+        update.addKeysTo(blocker.claims);
         if (blocker.isDecided) {
             calls.defer(call);
             return;
@@ -212,7 +213,6 @@ public final class UpdateBatcher {
         call.stage = UpdateCall.Stage.WAITING;
         call.attempt = null;
         blocker.waiters.add(call);
-        update.addKeysTo(blocker.claims);
     }
 
     /** Ends the open batch. Returns it for submission, or null if it is empty. */

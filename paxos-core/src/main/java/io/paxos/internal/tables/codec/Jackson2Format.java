@@ -21,7 +21,6 @@ final class Jackson2Format extends JsonFormat {
             .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
             .enable(MapperFeature.REQUIRE_SETTERS_FOR_GETTERS)
             .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
-            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
             .polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)

@@ -20,7 +20,7 @@ final class Jackson3Format extends JsonFormat {
             .findAndAddModules()
             .changeDefaultVisibility(visibility -> visibility.withFieldVisibility(JsonAutoDetect.Visibility.ANY))
             .enable(MapperFeature.REQUIRE_SETTERS_FOR_GETTERS)
-            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+            .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
             .polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build())
             .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.runtime;
 
+import io.paxos.PaxosNode;
+import io.paxos.Watch;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,29 +16,36 @@ import org.slf4j.LoggerFactory;
 public final class WatchFailures {
     private static final Logger LOG = LoggerFactory.getLogger(WatchFailures.class);
 
-    private final Map<Object, String> reasonsByWatch = new ConcurrentHashMap<>();
+    /** Holds a reason for each watch whose last call has failed. */
+    private final Set<AtomicReference<@Nullable String>> watches = ConcurrentHashMap.newKeySet();
 
     WatchFailures() {}
 
-    /** Makes one call of a listener. Logs only the first failure of a series. */
-    public void call(Object watch, String table, Runnable listener) {
-        try {
-            listener.run();
-            forget(watch);
-        } catch (RuntimeException thrown) {
-            String reason = "the watch of the table " + table + " has thrown a "
-                    + thrown.getClass().getName() + "; it runs again at the next change";
-            if (reasonsByWatch.put(watch, reason) == null) {
-                LOG.warn("the watch of the table {} has thrown; it runs again at the next change", table, thrown);
+    /** Starts a watch of the table with this prefix. Logs only the first failure of a series. */
+    public Watch start(PaxosNode node, byte[] prefix, String table, Runnable listener) {
+        AtomicReference<@Nullable String> failure = new AtomicReference<>();
+        Watch watch = node.watch(prefix, changed -> {
+            try {
+                listener.run();
+                failure.set(null);
+            } catch (Exception thrown) {
+                String reason = "the watch of the table " + table + " has thrown a "
+                        + thrown.getClass().getName();
+                if (failure.getAndSet(reason) == null) {
+                    LOG.warn("the watch of the table {} has thrown; it runs again at the next change", table, thrown);
+                }
             }
-        }
-    }
-
-    public void forget(Object watch) {
-        reasonsByWatch.remove(watch);
+        });
+        watches.add(failure);
+        var unused = watch.ended().whenComplete((nothing, thrown) -> watches.remove(failure));
+        return watch;
     }
 
     List<String> problems() {
-        return reasonsByWatch.values().stream().distinct().sorted().toList();
+        return watches.stream()
+                .flatMap(failure -> Stream.ofNullable(failure.get()))
+                .distinct()
+                .sorted()
+                .toList();
     }
 }

@@ -78,6 +78,10 @@ class UpdateBatcherTest {
             return null;
         }
         batcher.open(replica.capture(), 0);
+        return finishOpenBatch();
+    }
+
+    private PendingBatch finishOpenBatch() {
         for (UpdateAttempt attempt = batcher.next(0); attempt != null; attempt = batcher.next(0)) {
             attempt.run();
             batcher.finish(attempt);
@@ -140,11 +144,18 @@ class UpdateBatcherTest {
         batcher.open(replica.capture(), 0);
         decide(first);
 
-        UpdateAttempt younger = batcher.next(0);
-        younger.run();
-        batcher.finish(younger);
+        assertNull(finishOpenBatch());
+    }
 
-        assertNull(batcher.close());
+    @Test
+    void aVerdictDuringAFunctionLetsNoUpdateOvertakeIt() {
+        PendingBatch first = run(new Increment(1));
+        Stream.of(new Increment(1, 2), new Increment(2)).forEach(batcher::add);
+        batcher.prepare();
+        batcher.open(replica.capture(), 0);
+        decide(first);
+
+        assertNull(finishOpenBatch());
     }
 
     @Test

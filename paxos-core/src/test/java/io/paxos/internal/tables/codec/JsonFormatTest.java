@@ -12,6 +12,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ class JsonFormatTest {
 
     static final class Secret {
         private long cents = 7;
+        private final List<String> tags = new ArrayList<>();
     }
 
     record Line(boolean isOpen, Secret secret) {
@@ -95,7 +97,9 @@ class JsonFormatTest {
 
         byte[] json = lines.encode(new Line(true, new Secret()));
 
-        assertArrayEquals(bytesOf("{'isOpen':true,'secret':{'cents':7}}"), json);
-        assertEquals(8, lines.decode(bytesOf("{'secret':{'cents':8}}")).secret().cents);
+        assertArrayEquals(bytesOf("{'isOpen':true,'secret':{'cents':7,'tags':[]}}"), json);
+        Secret decoded =
+                lines.decode(bytesOf("{'secret':{'cents':8,'tags':['a']}}")).secret();
+        assertEquals(List.of(8L, List.of("a")), List.of(decoded.cents, decoded.tags));
     }
 }
