@@ -157,14 +157,17 @@ final class AuditedService {
         Map<UUID, List<Seats.Change>> changes = new ConcurrentHashMap<>();
         var done = new CountDownLatch(1);
         PageStore store = new PageStore() {
+            private volatile Optional<ConsumerPosition> saved = Optional.empty();
+
             @Override
             public Optional<ConsumerPosition> position(int group) {
-                return Optional.empty();
+                return saved;
             }
 
             @Override
             public void store(
                     int group, List<Entry> entries, Optional<ConsumerPosition> previous, ConsumerPosition next) {
+                saved = Optional.of(next);
                 for (Entry entry : entries) {
                     for (Seats.Notice notice : Seats.NOTICES.decodeAll(entry.events())) {
                         changes.computeIfAbsent(notice.booking(), id -> new ArrayList<>())
