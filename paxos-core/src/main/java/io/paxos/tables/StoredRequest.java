@@ -32,7 +32,8 @@ final class StoredRequest<R extends @Nullable Object> {
 
     StoredRequest(String id, String fingerprint, Codec<@NonNull R> results) {
         checkArgument(!Objects.requireNonNull(id, "requestId").isBlank(), "the request id is blank");
-        this.key = RowKeys.requestOf(requireSize("a request id", OrderedText.encode(id), TableLimits.KEY_BYTES_MAX));
+        this.key = RowKeys.requestOf(
+                CallFailures.requireSize("a request id", OrderedText.encode(id), TableLimits.KEY_BYTES_MAX));
         byte[] content = OrderedText.encode(Objects.requireNonNull(fingerprint, "fingerprint"));
         this.hash = Arrays.copyOf(Sha256.of(content), HASH_BYTES);
         this.results = Objects.requireNonNull(results, "results");
@@ -57,8 +58,8 @@ final class StoredRequest<R extends @Nullable Object> {
             return head;
         }
         head[HASH_BYTES] = 1;
-        byte[] encoded =
-                requireSize("a stored result", results.encode(result), TableLimits.VALUE_BYTES_MAX - head.length);
+        byte[] encoded = CallFailures.requireSize(
+                "a stored result", results.encode(result), TableLimits.VALUE_BYTES_MAX - head.length);
         var unused = results.decode(encoded.clone());
         return RowKeys.concat(head, encoded);
     }
@@ -79,14 +80,5 @@ final class StoredRequest<R extends @Nullable Object> {
             committed.initCause(refused);
             throw committed;
         }
-    }
-
-    private static byte[] requireSize(String subject, byte[] bytes, int bytesMax) {
-        if (bytes.length > bytesMax) {
-            throw CallFailures.refusal(
-                    Outcome.Reason.TOO_LARGE,
-                    subject + " has " + bytes.length + " bytes, but the limit is " + bytesMax);
-        }
-        return bytes;
     }
 }

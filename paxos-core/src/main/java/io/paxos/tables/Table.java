@@ -5,7 +5,6 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import static io.paxos.internal.base.Checks.checkPresent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.paxos.Outcome;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.tables.batch.CallFailures;
 import io.paxos.internal.tables.codec.JsonFormat;
@@ -38,6 +37,8 @@ public final class Table<K, V> {
     private static final int SHOWN_CHARS_MAX = 100;
 
     private final String name;
+    private final String keySubject;
+    private final String valueSubject;
     private final KeyShape keys;
     private final Codec<V> values;
 
@@ -53,6 +54,8 @@ public final class Table<K, V> {
         AllowedRange.require("length of a table's name", name.length(), 1, NAME_CHARS_MAX);
         checkArgument(UTF_8.newEncoder().canEncode(name), "the name of a table must be valid Unicode");
         this.name = name;
+        this.keySubject = "a key of " + name;
+        this.valueSubject = "a value of " + name;
         this.keys = keys;
         this.values = Objects.requireNonNull(values, "values");
         this.dropped = dropped;
@@ -112,7 +115,7 @@ public final class Table<K, V> {
     }
 
     private byte[] withPrefix(byte[] key) {
-        return RowKeys.concat(prefix, requireSize("a key", key, TableLimits.KEY_BYTES_MAX));
+        return RowKeys.concat(prefix, CallFailures.requireSize(keySubject, key, TableLimits.KEY_BYTES_MAX));
     }
 
     @SuppressWarnings("unchecked") // The shape was created from the class of K.
@@ -126,7 +129,7 @@ public final class Table<K, V> {
 
     /** Refuses a value that could not be read again in full, such as a subclass with further fields. */
     byte[] encodeValue(V value) {
-        byte[] bytes = requireSize("a value", values.encode(value), TableLimits.VALUE_BYTES_MAX);
+        byte[] bytes = CallFailures.requireSize(valueSubject, values.encode(value), TableLimits.VALUE_BYTES_MAX);
         V decoded;
         try {
             decoded = values.decode(bytes.clone());
@@ -142,15 +145,6 @@ public final class Table<K, V> {
 
     private String unreadable(V value) {
         return name + " could not read this " + value.getClass().getName() + " again: ";
-    }
-
-    private byte[] requireSize(String subject, byte[] bytes, int bytesMax) {
-        if (bytes.length > bytesMax) {
-            throw CallFailures.refusal(
-                    Outcome.Reason.TOO_LARGE,
-                    subject + " of " + name + " has " + bytes.length + " bytes, but the limit is " + bytesMax);
-        }
-        return bytes;
     }
 
     /** @param keepsAllFields whether a row with a field that this code would lose is refused */

@@ -27,8 +27,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Compares transfers in tables with those of a deterministic state machine. Two clusters of three nodes run in this JVM,
- * over sockets and with the default settings. Each round measures a case and its divisor one after the other.
+ * Compares transfers in tables with those of a deterministic state machine. Two clusters of three nodes run in this
+ * JVM, over sockets and with the default settings. Each round measures a case and its divisor one after the other.
  *
  * <p>The arguments are a new directory, the number of rounds, and any of {@code rate}, {@code contention},
  * {@code latency}, {@code hot} and {@code large}. The default is all of them.

@@ -18,6 +18,15 @@ public final class CallFailures {
         throw new IllegalArgumentException(outcome + " is no failure");
     }
 
+    /** Returns the bytes, or refuses them as too large. The subject begins the message. */
+    public static byte[] requireSize(String subject, byte[] bytes, int bytesMax) {
+        if (bytes.length > bytesMax) {
+            String detail = subject + " has " + bytes.length + " bytes, but the limit is " + bytesMax;
+            throw refusal(Outcome.Reason.TOO_LARGE, detail);
+        }
+        return bytes;
+    }
+
     /** Returns the exception for a refusal. */
     public static PaxosException refusal(Outcome.Reason reason, String detail) {
         return of(new Outcome.Refused(reason, detail));
