@@ -443,7 +443,7 @@ public final class NodeBuilder {
 
     /**
      * Sets how long a write may wait for its fsync before the disk counts as slow. The node then transfers leadership,
-     * and starts no election until the disk is healthy. Default: the maximum election timeout, but at least 500 ms.
+     * and leads only if no healthy voter can. Default: the maximum election timeout, but at least 500 ms.
      * Range: 1 ms to {@link #diskStopAfter}.
      */
     public NodeBuilder diskResignAfter(Duration age) {

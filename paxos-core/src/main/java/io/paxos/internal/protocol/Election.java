@@ -29,6 +29,9 @@ import java.util.TreeSet;
  *
  * <p>If the leader's process has ended, an {@link EarlyElection} replaces the first timeout.
  *
+ * <p>A replica with a slow disk leaves the first timeouts to the others. It canvasses only if none of them has become
+ * the leader. Otherwise one stall of a storage system that all members share would leave them without a leader.
+ *
  * <p>Unlike in Raft, a candidate needs no up-to-date log. It learns the missing values in phase 1.
  */
 final class Election {
@@ -53,6 +56,9 @@ final class Election {
 
     /** When a leader or a candidate last reset the timer. */
     private long contactMillis;
+    /** Since when this replica, unable to lead, has waited for another leader. Otherwise the maximum. */
+    private long waitingSinceMillis = Long.MAX_VALUE;
+
     /** When this witness last polled the voters. */
     private long polledMillis;
 
@@ -114,7 +120,10 @@ final class Election {
         }
         pollAsWitness(out);
         early.onTime(grants.isBound(now), now);
-        if (!proposer.isIdle() || !health.mayCanvass()) {
+        boolean waitsForOthers =
+                !health.canLead() && proposer.isIdle() && followed.ballot().isNone();
+        waitingSinceMillis = waitsForOthers ? Math.min(waitingSinceMillis, now) : Long.MAX_VALUE;
+        if (!proposer.isIdle() || !(health.mayCanvass() || mayLead(now))) {
             postpone(now); // only an idle replica that is able to lead starts an election
             return;
         }
@@ -133,6 +142,11 @@ final class Election {
                 postponedMillis = now;
             }
         }
+    }
+
+    private boolean mayLead(long nowMillis) {
+        boolean haveOthersFailed = waitingSinceMillis <= nowMillis - timing.electionTimeoutMinMillis();
+        return health.canLead() || (health.canLeadSlowly() && haveOthersFailed);
     }
 
     /**
@@ -317,7 +331,7 @@ final class Election {
 
     void onCanvassReply(MemberId from, CanvassReply reply, EffectsBuilder out) {
         proposer.noteBallot(reply.promised());
-        if (reply.nonce() != nonce || !proposer.isIdle() || !health.canLead()) {
+        if (reply.nonce() != nonce || !proposer.isIdle() || !mayLead(out.nowMillis())) {
             return;
         }
         wasRefused |= !reply.granted();
@@ -334,7 +348,7 @@ final class Election {
         long slot = learner.knownChosen() + 1;
         VoterSet support = memberships.forSlot(slot).votersAmong(supporters);
         boolean hasQuorums = memberships.isPhase1Quorum(slot, support) && memberships.isPhase2Quorum(slot, support);
-        if (hasQuorums && health.canLead() && memberships.votesIn(slot) && !grants.isBound(out.nowMillis())) {
+        if (hasQuorums && mayLead(out.nowMillis()) && memberships.votesIn(slot) && !grants.isBound(out.nowMillis())) {
             nonce = 0;
             early.end();
             proposer.begin(out);

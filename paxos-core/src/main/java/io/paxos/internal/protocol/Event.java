@@ -147,7 +147,7 @@ public sealed interface Event {
     /**
      * The disk's health has changed. All flags are initially true, and the driver reports only changes.
      *
-     * @param fitToLead if false, the replica transfers leadership and starts no election
+     * @param fitToLead if false, the replica transfers leadership, and leaves elections to the others
      * @param mayVote if false, the replica also stops promising, voting and catching up
      * @param keepsUp if false, a leader proposes in no new slots, because its disk or a future voter is behind
      */

@@ -11,7 +11,7 @@ import io.paxos.internal.protocol.learner.LostValueRepair;
  *                        leads, canvasses,   promises, votes,
  *                        accepts offers      catches up
  *   healthy                    yes                yes
- *   slow disk                  no                 yes        its answers are late
+ *   slow disk             as a last resort        yes        its answers are late
  *   full disk                  no                 no         earlier promises and votes stay valid
  *   write backlog              yes                yes        but opens no slots
  *   lost a needed value        no                 yes        another leader must recover the value

@@ -464,11 +464,11 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void slowMemberDoesNotCanvassEvenWithoutALeader() {
+    void slowMemberLeavesTheFirstTimeoutToTheOthers() {
         Stepper a = Stepper.of(memory(A, members(3)));
         a.at(0);
         a.step(SLOW);
-        for (int i = 0; i < 200; i++) {
+        for (int i = 0; i < 10; i++) {
             wanted().of(a.later(50));
         }
         a.step(WELL);

@@ -111,8 +111,8 @@ public final class Proposer {
     /** Whether the draining has begun in this step. Only then may the leader open a last slot for its time. */
     private boolean beginsDraining;
 
-    /** Whether this attempt continues a leadership whose ballot had reached the end of its scope. */
-    private boolean renewsBallot;
+    /** Whether this attempt continues despite a slow disk: it renews a ballot, or no healthy voter was elected. */
+    private boolean toleratesSlowDisk;
 
     /** Until this time, chosen slots are announced without delay. See {@link #announcePromptly}. */
     private long announcePromptlyUntilMillis;
@@ -155,7 +155,7 @@ public final class Proposer {
     public void begin(EffectsBuilder out) {
         long round = Math.max(acceptor.promised().round(), highestSeen.round());
         InvariantViolation.require(round < Ballot.ROUND_MAX, "ballot rounds are used up", round);
-        renewsBallot = hasLeftScope();
+        toleratesSlowDisk = hasLeftScope() || !health.canLead();
         window.clear();
         pending.forgetProposed();
         draining = false;
@@ -444,7 +444,7 @@ public final class Proposer {
     }
 
     private boolean mayPrepare() {
-        return renewsBallot ? health.canLeadSlowly() : health.canLead();
+        return toleratesSlowDisk ? health.canLeadSlowly() : health.canLead();
     }
 
     private void keepLeading(EffectsBuilder out) {

@@ -171,7 +171,7 @@ public final class EventReporter {
         if (disk.fitToLead()) {
             LOG.info("{}: the disk is healthy again; this node may lead", node);
         } else if (disk.mayVote()) {
-            LOG.warn("{}: {}. This node does not lead until the disk is healthy", node, reasons);
+            LOG.warn("{}: {}. Until the disk is healthy, this node avoids leading", node, reasons);
         } else {
             LOG.error("{}: {}. This node does not vote until the disk has free space", node, reasons);
         }
