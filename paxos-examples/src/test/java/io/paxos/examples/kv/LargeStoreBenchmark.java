@@ -24,7 +24,10 @@ import java.util.function.BooleanSupplier;
  * state. The power losses need root, for a loop mount.
  */
 final class LargeStoreBenchmark {
-    private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseG1GC");
+    /** The manifests' options for the JIT compiler. Without them, it takes a third of two cores for minutes. */
+    private static final List<String> JVM = List.of(
+            "-Xmx256m", "-XX:+UseG1GC", "-XX:FreqInlineSize=50", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6");
+
     private static final List<String> STORE = List.of("--store=disk", "--store-bytes-max=" + (1L << 40));
 
     /** n1 alone receives the state, which saves time. n4 and n5 then join it. */
@@ -33,7 +36,7 @@ final class LargeStoreBenchmark {
     private static final int ROUNDS = 3;
     private static final int WRITES_PER_SECOND = 1_000;
     private static final long LOAD_MILLIS = 6_000;
-    private static final long BASELINE_MILLIS = 30_000;
+    private static final long BASELINE_MILLIS = 20_000;
 
     private final Path home;
     private final KvCluster cluster;
@@ -95,10 +98,8 @@ final class LargeStoreBenchmark {
         awaitEndOfCompactions();
         double copySeconds = writesPerSecond == 0 ? timePlainCopy() : 0;
         if (writesPerSecond > 0) {
-            KvLoad alone = KvLoad.random(cluster.port(0), writesPerSecond, keys);
-            KvCluster.pause(BASELINE_MILLIS);
-            alone.stop();
-            print("without a join: %s", alone);
+            writeAlone("while the servers warm up");
+            writeAlone("without a join");
         }
         cluster.start(node, optionsOf(node));
         KvCluster.await("the new server", () -> !cluster.info(node, "role").isEmpty());
@@ -121,6 +122,13 @@ final class LargeStoreBenchmark {
                     "  a plain forced copy takes %.1f s; the join takes %.1f times that",
                     copySeconds, seconds / copySeconds);
         }
+    }
+
+    private void writeAlone(String phase) throws InterruptedException {
+        KvLoad load = KvLoad.random(cluster.port(0), WRITES_PER_SECOND, keys);
+        KvCluster.pause(BASELINE_MILLIS);
+        load.stop();
+        print("%s: %s", phase, load);
     }
 
     private boolean hasState(int node) {

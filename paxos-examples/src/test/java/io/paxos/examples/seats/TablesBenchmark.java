@@ -48,7 +48,9 @@ final class TablesBenchmark {
     private static final int LARGE_ROWS = 1_000_000;
     private static final int IN_FLIGHT_PER_NODE = 21;
     private static final long ROUND_MILLIS = Long.getLong("round.millis", 1_500);
-    private static final int WARM_UP_ROUNDS = Integer.getInteger("warm.up.rounds", 6);
+
+    /** On two cores, the JIT compiler is busy for the first ten rounds. */
+    private static final int WARM_UP_ROUNDS = Integer.getInteger("warm.up.rounds", 12);
 
     private final List<PaxosNode> plain = new ArrayList<>();
     private final List<PaxosNode> nodes = new ArrayList<>();
