@@ -193,7 +193,7 @@ final class SimulatedTables {
         protected Object run(UpdateAttempt attempt) {
             Function<Rows, String> function = rows -> {
                 if (call.script.writes() || call.request != null) {
-                    rows.emit(Codec.LONG, TableHistory.onRun(call, run.cluster.nowMicros()));
+                    rows.emit(Codec.LONG, run.history.onRun(call));
                 }
                 return call.script.run(TableScript.storeOf(rows), () -> detachSometimes(attempt));
             };

@@ -33,8 +33,8 @@ final class TableHistory {
         final @Nullable String request;
         final long invokedMicros;
 
-        /** The time of each run of the function. */
-        final List<Long> runMicros = new ArrayList<>();
+        /** For each run of the function, the latest agreed time that any replica had applied. */
+        final List<Long> runMillis = new ArrayList<>();
 
         End end = End.OPEN;
         long endedMicros;
@@ -58,13 +58,15 @@ final class TableHistory {
         }
     }
 
-    private final long retentionMicros;
+    private final long retentionMillis;
     private final List<Call> calls = new ArrayList<>();
     private final TreeMap<Position, List<Long>> eventsByPosition = new TreeMap<>();
+    private final Map<Position, Long> agreedMillisByPosition = new TreeMap<>();
     private final List<TableModel> states = new ArrayList<>(List.of(new TableModel()));
+    private long agreedMillisMax;
 
     TableHistory(long retentionMillis) {
-        this.retentionMicros = 1_000 * retentionMillis;
+        this.retentionMillis = retentionMillis;
     }
 
     Call invoke(TableScript script, @Nullable String request, long nowMicros) {
@@ -77,14 +79,16 @@ final class TableHistory {
     }
 
     /** Records a run of the function, and returns its event. */
-    static long onRun(Call call, long nowMicros) {
-        call.runMicros.add(nowMicros);
-        return (long) call.id << Integer.SIZE | (call.runMicros.size() - 1);
+    long onRun(Call call) {
+        call.runMillis.add(agreedMillisMax);
+        return (long) call.id << Integer.SIZE | (call.runMillis.size() - 1);
     }
 
     /** Returns false if another replica has emitted other events for this entry. */
     boolean onApplied(Entry entry) {
         List<Long> events = entry.events().stream().map(Codec.LONG::decode).toList();
+        agreedMillisByPosition.put(entry.position(), entry.agreedTimeMillis());
+        agreedMillisMax = Math.max(agreedMillisMax, entry.agreedTimeMillis());
         return eventsByPosition
                 .computeIfAbsent(entry.position(), each -> events)
                 .equals(events);
@@ -92,19 +96,21 @@ final class TableHistory {
 
     /** Throws an {@link AssertionError} for a violation. Returns the final state. */
     TableModel check() {
-        Map<String, Call> lastExecutions = new TreeMap<>();
-        for (List<Long> events : eventsByPosition.values()) {
+        Map<String, Long> expiryMillisByRequest = new TreeMap<>();
+        eventsByPosition.forEach((position, events) -> {
             for (long event : events) {
                 Call call = calls.get((int) (event >>> Integer.SIZE));
                 replay(call);
-                Call earlier = call.request == null ? null : lastExecutions.put(call.request, call);
-                // The margin is for the drift of the clocks.
-                assertTrue(
-                        earlier == null
-                                || call.runMicros.get((int) event) - earlier.invokedMicros >= retentionMicros / 2,
-                        () -> "a request has run twice: " + earlier + " and " + call);
+                if (call.request != null) {
+                    // Requests expire in agreed time, which jumps with the leader's clock.
+                    Long earlierExpiry = expiryMillisByRequest.put(
+                            call.request, agreedMillisByPosition.get(position) + retentionMillis);
+                    assertTrue(
+                            earlierExpiry == null || call.runMillis.get((int) event) >= earlierExpiry,
+                            () -> "a request has run twice: " + call);
+                }
             }
-        }
+        });
         checkOrder();
         return states.get(states.size() - 1);
     }
