@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.internal.facade.host.HostRuntime;
-import io.paxos.internal.facade.host.RunningHost;
 import io.paxos.internal.facade.node.CommitTimeOptions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -406,9 +404,15 @@ public final class HostBuilder<M extends StateMachine> {
      * @throws NodeStartException if the directory or the transport cannot be opened
      */
     public PaxosHost<M> start() {
-        HostRuntime<M> runtime = HostRuntime.start(HostSetup.check(this));
-        PaxosHost<M> host = new PaxosHost<>(new RunningHost<>(runtime));
-        runtime.leaderTasks.begin(host);
+        PaxosHost<M> host = prepare();
+        var unused = host.runtime();
+        return host;
+    }
+
+    /** Checks the settings, and returns a host that starts at its first use. */
+    PaxosHost<M> prepare() {
+        PaxosHost<M> host = new PaxosHost<>(HostSetup.check(this));
+        host.start.whenStarted(started -> host.runtime().leaderTasks.begin(host));
         return host;
     }
 }

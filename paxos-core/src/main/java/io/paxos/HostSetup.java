@@ -243,6 +243,7 @@ final class HostSetup implements HostConfiguration.Nodes {
             throw new IllegalArgumentException("eachReplica: the host sets the cluster, node, members, quorums, leader,"
                     + " directory, transport and state machine of each replica. Use moveGroup to choose a leader");
         }
+        checkArgument(!replica.autoJoin, "eachReplica: autoJoin works only with one log; use addHost");
         checkArgument(!replica.witness, "eachReplica: only a whole host is a witness; call witness on its builder");
         if (replica.time.isSet()) {
             throw new IllegalArgumentException("eachReplica: all groups share one clock; call commitTime and"

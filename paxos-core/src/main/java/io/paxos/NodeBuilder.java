@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.DeferredStart;
+import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.facade.node.CommitTimeOptions;
 import io.paxos.internal.facade.node.ListenerPair;
 import io.paxos.internal.facade.node.LocalNode;
@@ -29,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>A first program needs six setters:</b> {@link #cluster(String) cluster}, {@link #node(String) node},
  * {@link #voters(String...) voters}, {@link #directory}, {@link #transport} and {@link #stateMachine}. Then call
- * {@link #start}. The first start of a new cluster also needs {@link #formatIfEmpty}.
+ * {@link #start}. The first start of a new cluster also needs {@link #autoJoin} or {@link #formatIfEmpty}.
  *
  * <p>All other settings have defaults:
  *
  * <ul>
- *   <li>Members: {@link #join}, {@link #rejoin}, {@link #learners}, {@link #quorums}, {@link #alpha}, {@link #witness},
+ *   <li>Members: {@link #autoJoin}, {@link #join}, {@link #rejoin}, {@link #learners}, {@link #quorums}, {@link #alpha}, {@link #witness},
  *       {@link #witnessDropsLog}
  *   <li>The leader: {@link #preferredLeaders}, {@link #preferredLeaderWait}
  *   <li>Timing: {@link #heartbeat}, {@link #electionTimeout}, {@link #retransmit}, {@link #submitTimeout}
@@ -97,6 +99,7 @@ public final class NodeBuilder {
     boolean formatIfEmpty;
     boolean rejoin;
     boolean join;
+    boolean autoJoin;
     boolean witness;
     boolean witnessDropsLog;
     String clientAddress = "";
@@ -182,7 +185,7 @@ public final class NodeBuilder {
 
     /**
      * Sets the voters for the cluster's first start (the founding). The list must be the same on every founding member.
-     * Afterwards the log defines the members: see {@link PaxosNode#changeMembership}.
+     * Afterwards the log defines the members: see {@link #autoJoin} and {@link PaxosNode#changeMembership}.
      */
     public NodeBuilder voters(List<NodeId> voters) {
         this.voters = List.copyOf(voters);
@@ -304,6 +307,26 @@ public final class NodeBuilder {
      */
     public NodeBuilder formatIfEmpty(boolean formatIfEmpty) {
         this.formatIfEmpty = formatIfEmpty;
+        return this;
+    }
+
+    /**
+     * Lets one configuration serve all members at all times. {@link #voters(List)} then declares the wanted voters, and
+     * the cluster follows that list. Set it on every member. Default: false.
+     * <ul>
+     *   <li>A node with an empty directory asks the listed nodes. If one belongs to a cluster, the node catches up, and
+     *       gets its vote through a membership change. That needs a majority of the voters.
+     *   <li>A node that is no voter yet waits until every voter lists it. A node that replaces a lost directory waits
+     *       until the old one has been silent for four maximum election timeouts.
+     *   <li><b>If all listed nodes are empty, they found a new cluster.</b> That also happens if no volume is mounted,
+     *       or if the only voter has lost its directory. To forbid it, also set {@link #join}.
+     *   <li>No node is removed automatically. Take it out of the list, and then use {@link MembershipChange#remove}.
+     * </ul>
+     *
+     * <p>The transport needs the address of each listed node. See {@code docs/one-log/membership.md}.
+     */
+    public NodeBuilder autoJoin(boolean autoJoin) {
+        this.autoJoin = autoJoin;
         return this;
     }
 
@@ -847,8 +870,17 @@ public final class NodeBuilder {
      *     {@link #rejoin}
      */
     public PaxosNode start() {
-        PaxosNode node = new PaxosNode(LocalNode.start(NodeConfiguration.check(this)));
-        node.local.introduceToMachine(node);
+        PaxosNode node = prepare();
+        var unused = node.local();
+        return node;
+    }
+
+    /** Checks the settings, and returns a node that starts at its first use. */
+    PaxosNode prepare() {
+        CheckedConfiguration checked = NodeConfiguration.check(this);
+        var node =
+                new PaxosNode(new DeferredStart<>(() -> LocalNode.start(checked), checked.transport()::close), checked);
+        node.start.whenStarted(local -> local.introduceToMachine(node));
         return node;
     }
 }

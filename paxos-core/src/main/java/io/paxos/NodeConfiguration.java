@@ -24,6 +24,7 @@ import io.paxos.internal.node.time.CommitClock;
 import io.paxos.internal.node.time.TimeSettings;
 import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingPlan;
@@ -83,8 +84,9 @@ public final class NodeConfiguration {
         String clientAddress = builder.clientAddress;
         NodeAddress.requireValid(clientAddress);
         StateMachine stateMachine = stateMachineOf(builder);
-        Duration submitTimeout = Timeouts.require("submitTimeout", builder.submitTimeout);
-        Timing timing = timing(builder);
+        Duration submitTimeout = SettingsAtFault.checking(
+                "submitTimeout", () -> Timeouts.require("submitTimeout", builder.submitTimeout));
+        Timing timing = SettingsAtFault.checking("electionTimeout", () -> timing(builder));
         TimeSettings time = builder.time.check(builder.electionTimeoutMin);
         Supplier<CommitClock> commitClocks = builder.time.clocks(builder.electionTimeoutMin);
         ProtocolLimits limits = limits(builder);
@@ -121,7 +123,7 @@ public final class NodeConfiguration {
         NodeSettings settings = new NodeSettings(
                 cluster,
                 plan,
-                join,
+                StartMode.of(join, builder.autoJoin),
                 options,
                 submittedCommandsMax,
                 submittedBytesMax,

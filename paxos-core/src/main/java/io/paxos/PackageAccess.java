@@ -3,6 +3,7 @@ package io.paxos;
 
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.DeferredStart;
 import io.paxos.internal.facade.MetricSource;
 import io.paxos.internal.facade.NodeReports;
 import io.paxos.internal.facade.ServerProbes;
@@ -29,7 +30,22 @@ final class PackageAccess extends ApiAccess {
 
     @Override
     public LocalNode localOf(PaxosNode node) {
-        return node.local;
+        return node.local();
+    }
+
+    @Override
+    public PaxosNode prepare(NodeBuilder builder) {
+        return builder.prepare();
+    }
+
+    @Override
+    public <M extends StateMachine> PaxosHost<M> prepare(HostBuilder<M> builder) {
+        return builder.prepare();
+    }
+
+    @Override
+    public DeferredStart<?> startOf(PaxosServer server) {
+        return server instanceof PaxosHost<?> host ? host.start : ((PaxosNode) server).start;
     }
 
     @Override

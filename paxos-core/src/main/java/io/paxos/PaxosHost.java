@@ -2,12 +2,14 @@
 package io.paxos;
 
 import io.paxos.internal.base.jvm.OldestVersions;
+import io.paxos.internal.facade.DeferredStart;
 import io.paxos.internal.facade.TransactionBuilder;
 import io.paxos.internal.facade.backup.ConsistentBackup;
 import io.paxos.internal.facade.backup.GroupBackups;
 import io.paxos.internal.facade.backup.HostRestores;
 import io.paxos.internal.facade.host.HostAddressCheck;
 import io.paxos.internal.facade.host.HostClientGateway;
+import io.paxos.internal.facade.host.HostConfiguration;
 import io.paxos.internal.facade.host.HostMetricSet;
 import io.paxos.internal.facade.host.HostRuntime;
 import io.paxos.internal.facade.host.NodeHandle;
@@ -56,16 +58,26 @@ import org.jspecify.annotations.Nullable;
  * @param <M> the type of the state machines
  */
 public final class PaxosHost<M extends StateMachine> implements PaxosServer, ReplicatedGroups, AutoCloseable {
-    private final RunningHost<M> running;
-    private final HostRuntime<M> runtime;
-    private final PaxosNode placementNode;
+    record Started<M extends StateMachine>(RunningHost<M> running, PaxosNode placementNode) {}
+
+    final DeferredStart<Started<M>> start;
+    private final HostConfiguration<M> configuration;
     private final Object metricsLock = new Object();
     private @Nullable HostMetrics metrics;
 
-    PaxosHost(RunningHost<M> running) {
-        this.running = running;
-        this.runtime = running.runtime;
-        this.placementNode = new PaxosNode(runtime.placementNode);
+    /** Creates a host that starts at its first use. */
+    PaxosHost(HostConfiguration<M> configuration) {
+        this.configuration = configuration;
+        this.start = new DeferredStart<>(() -> startWith(configuration), configuration.transport()::close);
+    }
+
+    private static <M extends StateMachine> Started<M> startWith(HostConfiguration<M> configuration) {
+        HostRuntime<M> runtime = HostRuntime.start(configuration);
+        return new Started<>(new RunningHost<>(runtime), new PaxosNode(runtime.placementNode));
+    }
+
+    private RunningHost<M> running() {
+        return start.get().running;
     }
 
     /**
@@ -84,12 +96,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     @Override
     public ClusterId cluster() {
-        return runtime.configuration.cluster();
+        return configuration.cluster();
     }
 
     @Override
     public NodeId node() {
-        return running.node();
+        return configuration.node();
     }
 
     // ---- groups ----
@@ -103,12 +115,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * the caller may keep the result.
      */
     public Optional<HostedGroup<M>> group(int number) {
-        return running.keepGroup(number).map(NodeHandle::exported);
+        return running().keepGroup(number).map(NodeHandle::exported);
     }
 
     /** Like {@link #group}, but does not block, and lets the replica become dormant again once it is unused. */
     public CompletableFuture<Optional<HostedGroup<M>>> wakeGroup(int number) {
-        return running.wakeGroup(number).thenApply(replica -> replica.map(NodeHandle::exported));
+        return running().wakeGroup(number).thenApply(replica -> replica.map(NodeHandle::exported));
     }
 
     /**
@@ -123,7 +135,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     @Override
     public ReplicatedLog log(int group) {
-        return runtime.relay.log(group);
+        return runtime().relay.log(group);
     }
 
     /**
@@ -135,7 +147,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     @Override
     public ReplicatedLog forKey(byte[] key) {
-        return running.forHashSlot(HashSlots.of(key));
+        return running().forHashSlot(HashSlots.of(key));
     }
 
     /**
@@ -144,7 +156,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @throws IllegalArgumentException if it has no keys, or they have different hash slots
      */
     public ReplicatedLog forCommand(byte[] command) {
-        return running.forKeys(runtime.relayMachineOf(1).keysOf(command));
+        return running().forKeys(runtime().relayMachineOf(1).keysOf(command));
     }
 
     /** Submits a command of a {@link KeyedStateMachine} to the group of its keys. See {@link #forCommand}. */
@@ -154,22 +166,22 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     /** Queries the group that owns the query's keys. See {@link #forCommand}. */
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
-        return running.forKeys(runtime.relayMachineOf(1).keysOfQuery(query)).query(level, query);
+        return running().forKeys(runtime().relayMachineOf(1).keysOfQuery(query)).query(level, query);
     }
 
     @Override
     public Transaction transaction() {
-        return new TransactionBuilder(runtime.relay);
+        return new TransactionBuilder(runtime().relay);
     }
 
     @Override
     public CompletableFuture<List<Integer>> groupNumbers() {
-        return runtime.relay.groupNumbers();
+        return runtime().relay.groupNumbers();
     }
 
     @Override
     public CompletableFuture<Map<Integer, Integer>> groupRoots() {
-        return runtime.relay.listGroups(roots -> roots);
+        return runtime().relay.listGroups(roots -> roots);
     }
 
     /**
@@ -177,12 +189,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * ones, and keeps them all running. Use {@link #runningGroups} for monitoring.
      */
     public List<HostedGroup<M>> groups() {
-        return running.keepGroups().stream().map(NodeHandle::exported).toList();
+        return running().keepGroups().stream().map(NodeHandle::exported).toList();
     }
 
     /** Like {@link #groups}, without the dormant replicas. Never waits. A returned replica may become dormant later. */
     public List<HostedGroup<M>> runningGroups() {
-        return runtime.groups().stream().map(NodeHandle::exported).toList();
+        return runtime().groups().stream().map(NodeHandle::exported).toList();
     }
 
     /**
@@ -191,7 +203,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @throws IllegalStateException before the host is ready, or if the cluster was founded with 0 groups
      */
     public int groupOf(byte[] key) {
-        return running.groupOf(key);
+        return running().groupOf(key);
     }
 
     /** Like {@link #groupOf(byte[])}, for the key's UTF-8 bytes. */
@@ -201,17 +213,17 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     /** Returns the hosts and groups as this host knows them. Cheap while they do not change. */
     public ClusterLayout layout() {
-        return running.layout();
+        return running().layout();
     }
 
     /** Returns whether this host is, or currently reaches, the other one. */
     public boolean isReachable(NodeId host) {
-        return runtime.isReachable(host);
+        return runtime().isReachable(host);
     }
 
     /** Returns what an endpoint for remote clients needs. */
     public HostGateway clients() {
-        return new HostClientGateway(running);
+        return new HostClientGateway(running());
     }
 
     /**
@@ -221,7 +233,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      *     {@code paxos.failed}, or if a text is long or has spaces
      */
     public void advertise(String service, String address) {
-        running.advertise(service, address);
+        running().advertise(service, address);
     }
 
     // ---- changing the layout ----
@@ -234,22 +246,28 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @param zone its failure domain, or the empty string
      */
     public CompletableFuture<Void> addHost(NodeId host, String address, String zone, Duration timeout) {
-        return running.plans.submit(
-                planner -> planner.addHost(host, zone, new HostAddressCheck(runtime).checked(host, address)), timeout);
+        return running()
+                .plans
+                .submit(
+                        planner -> planner.addHost(host, zone, new HostAddressCheck(runtime()).checked(host, address)),
+                        timeout);
     }
 
     /** Like {@link #addHost}, for a host that runs as a {@linkplain HostBuilder#witness witness}. */
     public CompletableFuture<Void> addWitnessHost(NodeId host, String address, String zone, Duration timeout) {
-        return running.plans.submit(
-                planner -> planner.addWitness(host, zone, new HostAddressCheck(runtime).checked(host, address)),
-                timeout);
+        return running()
+                .plans
+                .submit(
+                        planner ->
+                                planner.addWitness(host, zone, new HostAddressCheck(runtime()).checked(host, address)),
+                        timeout);
     }
 
     /**
      * Moves all replicas off a host, which may be dead, and then removes it. It may stop once it has left the layout.
      */
     public CompletableFuture<Void> drainHost(NodeId host, Duration timeout) {
-        return running.plans.submit(planner -> planner.drainHost(host, false), timeout);
+        return running().plans.submit(planner -> planner.drainHost(host, false), timeout);
     }
 
     /**
@@ -257,7 +275,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * capacity. <b>It must never start again</b>, because its old replicas could still accept commands.
      */
     public CompletableFuture<Void> abandonHost(NodeId host, Duration timeout) {
-        return running.plans.submit(planner -> planner.drainHost(host, true), timeout);
+        return running().plans.submit(planner -> planner.drainHost(host, true), timeout);
     }
 
     /**
@@ -266,27 +284,29 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * The replacement stays {@linkplain ClusterLayout#pendingWork pending} while any replica of the host has failed.
      */
     public CompletableFuture<Void> replaceHost(NodeId host, Duration timeout) {
-        return running.plans.submit(planner -> planner.replaceHost(host), timeout);
+        return running().plans.submit(planner -> planner.replaceHost(host), timeout);
     }
 
     /** Gives all replicas of a host to a new one, and drains the old host. An empty zone keeps the old host's. */
     public CompletableFuture<Void> replaceHost(
             NodeId host, NodeId successor, String address, String zone, Duration timeout) {
-        return running.plans.submit(
-                planner -> planner.replaceHost(
-                        host, successor, zone, new HostAddressCheck(runtime).checked(successor, address)),
-                timeout);
+        return running()
+                .plans
+                .submit(
+                        planner -> planner.replaceHost(
+                                host, successor, zone, new HostAddressCheck(runtime()).checked(successor, address)),
+                        timeout);
     }
 
     /** Moves a group to these hosts, and pins it there. The first one leads it. */
     public CompletableFuture<Void> moveGroup(int group, List<NodeId> hosts, Duration timeout) {
         List<NodeId> copy = List.copyOf(hosts);
-        return running.plans.submit(planner -> planner.pinGroup(group, copy), timeout);
+        return running().plans.submit(planner -> planner.pinGroup(group, copy), timeout);
     }
 
     /** Lets the cluster place a pinned group again. */
     public CompletableFuture<Void> unpinGroup(int group, Duration timeout) {
-        return running.plans.submit(planner -> planner.unpinGroup(group), timeout);
+        return running().plans.submit(planner -> planner.unpinGroup(group), timeout);
     }
 
     /**
@@ -295,7 +315,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @param group above {@link ClusterLayout#hashSlotGroups}, and at most 1,000,000
      */
     public CompletableFuture<Void> createGroup(int group, Duration timeout) {
-        return running.plans.submit(planner -> planner.createGroup(group), timeout);
+        return running().plans.submit(planner -> planner.createGroup(group), timeout);
     }
 
     /**
@@ -303,7 +323,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * most one gets true. So two tenants that choose the same number do not share a group by mistake.
      */
     public CompletableFuture<Boolean> createGroupIfAbsent(int group, Duration timeout) {
-        return running.plans.change(planner -> planner.createGroup(group), timeout);
+        return running().plans.change(planner -> planner.createGroup(group), timeout);
     }
 
     /**
@@ -314,7 +334,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * does not name the group.
      */
     public CompletableFuture<Void> deleteGroup(int group, Duration timeout) {
-        return running.deleteGroup(group, timeout);
+        return running().deleteGroup(group, timeout);
     }
 
     /**
@@ -336,12 +356,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @throws PaxosException after a timeout
      */
     public int splitGroup(int group, Duration timeout) throws InterruptedException {
-        return running.splits.split(group, running.splits.boundaryOf(group, timeout), timeout);
+        return running().splits.split(group, running().splits.boundaryOf(group, timeout), timeout);
     }
 
     /** Like {@link #splitGroup(int, Duration)}, for the hash slots from this one on. Repeating the call is harmless. */
     public int splitGroup(int group, int firstHashSlotOfChild, Duration timeout) throws InterruptedException {
-        return running.splits.split(group, firstHashSlotOfChild, timeout);
+        return running().splits.split(group, firstHashSlotOfChild, timeout);
     }
 
     /**
@@ -354,17 +374,17 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @return the numbers of the new groups
      */
     public List<Integer> splitUntil(int groups, Duration timeout) throws InterruptedException {
-        return running.splits.splitUntil(groups, timeout);
+        return running().splits.splitUntil(groups, timeout);
     }
 
     /** Like {@link #splitGroup(int, int, Duration)}, but only stores the goal. See {@link ClusterLayout#splits}. */
     public CompletableFuture<Void> beginSplit(int group, int firstHashSlotOfChild, Duration timeout) {
-        return running.splits.order(group, firstHashSlotOfChild, timeout);
+        return running().splits.order(group, firstHashSlotOfChild, timeout);
     }
 
     /** Like {@link #splitUntil}, but only stores the goal. See {@link ClusterLayout#splitsInProgress}. */
     public CompletableFuture<Void> beginSplits(int groups, Duration timeout) {
-        return running.splits.orderUntil(groups, timeout);
+        return running().splits.orderUntil(groups, timeout);
     }
 
     /**
@@ -372,7 +392,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * result is false if neither is in progress.
      */
     public CompletableFuture<Boolean> cancelSplit(int group, Duration timeout) {
-        return running.plans.change(planner -> planner.cancelSplit(group), timeout);
+        return running().plans.change(planner -> planner.cancelSplit(group), timeout);
     }
 
     /**
@@ -404,7 +424,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     public RestoreReport restoreGroup(
             int group, Path source, BackupListener listener, Duration timeout, boolean isForced)
             throws IOException, InterruptedException {
-        return running.restores.restoreOne(group, source, listener, timeout, isForced);
+        return running().restores.restoreOne(group, source, listener, timeout, isForced);
     }
 
     /**
@@ -412,7 +432,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * no message. A source that has used them carries the same risk.
      */
     public Optional<String> restoreRisk() {
-        return running.restores.isExchangeInUse() ? Optional.of(HostRestores.RISK) : Optional.empty();
+        return running().restores.isExchangeInUse() ? Optional.of(HostRestores.RISK) : Optional.empty();
     }
 
     /**
@@ -442,12 +462,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     public SortedMap<Integer, RestoreReport> restoreStoppedGroups(
             Path source, BackupListener listener, Duration timeout, boolean isForced)
             throws IOException, InterruptedException {
-        return running.restores.restoreStopped(source, listener, timeout, isForced);
+        return running().restores.restoreStopped(source, listener, timeout, isForced);
     }
 
     /** Waits until the layout has no {@linkplain ClusterLayout#pendingWork pending work}. Returns false on timeout. */
     public boolean awaitSettled(Duration timeout) throws InterruptedException {
-        return running.awaitSettled(timeout);
+        return running().awaitSettled(timeout);
     }
 
     // ---- transactions and messages ----
@@ -459,7 +479,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @param timeout bounds the wait for each answer. The result names the groups that have not answered
      */
     public CompletableFuture<TransactionListing> listTransactions(Duration timeout) {
-        return new TransactionSurvey(runtime.relay, timeout).run();
+        return new TransactionSurvey(runtime().relay, timeout).run();
     }
 
     /**
@@ -472,7 +492,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @throws IllegalArgumentException if a number is out of range, or both are equal
      */
     public CompletableFuture<Integer> resolveTransactions(int group, int coordinator, Duration timeout) {
-        return new LockResolution(runtime.relay, group, coordinator, timeout).run();
+        return new LockResolution(runtime().relay, group, coordinator, timeout).run();
     }
 
     // ---- backups and files ----
@@ -488,7 +508,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     @Override
     public BackupReport backup(Path directory) throws IOException, InterruptedException {
-        return new GroupBackups().write(running, directory);
+        return new GroupBackups().write(running(), directory);
     }
 
     /**
@@ -505,12 +525,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     public BackupReport backupConsistently(Path directory, BackupListener listener)
             throws IOException, InterruptedException {
-        return new ConsistentBackup(runtime, listener).write(directory);
+        return new ConsistentBackup(runtime(), listener).write(directory);
     }
 
     @Override
     public Instant presentTime() {
-        return runtime.presentTime();
+        return runtime().presentTime();
     }
 
     /**
@@ -519,7 +539,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * @return the future of each snapshot's slot, by group
      */
     public Map<Integer, CompletableFuture<Long>> snapshot() {
-        return Collections.unmodifiableSortedMap(running.snapshot());
+        return Collections.unmodifiableSortedMap(running().snapshot());
     }
 
     /**
@@ -556,7 +576,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     @Override
     public void awaitReady(Duration timeout) {
-        running.awaitReady(timeout);
+        running().awaitReady(timeout);
     }
 
     /**
@@ -565,13 +585,13 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     @Override
     public NodeHealth health() {
-        return running.health.judge();
+        return running().health.judge();
     }
 
     /** Returns the readiness of {@link #health}, without the cost of finding the reasons of all groups. */
     @Override
     public boolean isReady() {
-        return running.health.isReady();
+        return running().health.isReady();
     }
 
     /** Returns the gauges and counters. The first call starts their measurement. */
@@ -579,7 +599,7 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
     public HostMetrics metrics() {
         synchronized (metricsLock) {
             if (metrics == null) {
-                metrics = new HostMetrics(HostMetricSet.start(running));
+                metrics = new HostMetrics(HostMetricSet.start(running()));
             }
             return metrics;
         }
@@ -587,12 +607,12 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
 
     @Override
     public Set<RestartHazard> restartHazards() {
-        return runtime.placementNode.restartHazards();
+        return runtime().placementNode.restartHazards();
     }
 
     /** Returns why each failed replica of this host serves nothing, by group. It includes {@link #waitingGroups}. */
     public Map<Integer, String> failedGroups() {
-        return Collections.unmodifiableSortedMap(runtime.problems());
+        return Collections.unmodifiableSortedMap(runtime().problems());
     }
 
     /**
@@ -601,30 +621,30 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      * them.
      */
     public Map<Integer, PaxosNode> waitingGroups() {
-        return Collections.unmodifiableSortedMap(runtime.waitingGroups());
+        return Collections.unmodifiableSortedMap(runtime().waitingGroups());
     }
 
     /** Returns the node of group 0, for its status and the transport's counters. It accepts no commands of yours. */
     public PaxosNode placementNode() {
-        return placementNode;
+        return start.get().placementNode;
     }
 
     /** Waits until the host was closed or has failed, and returns the reason. */
     @Override
     public NodeEnd awaitEnd() throws InterruptedException {
-        runtime.thread.awaitEnd();
-        return Objects.requireNonNull(runtime.end());
+        runtime().thread.awaitEnd();
+        return Objects.requireNonNull(runtime().end());
     }
 
     /** Returns whether the host has failed in a way that a restart would repeat, or make worse. */
     @Override
     public boolean needsOperator() {
-        return runtime.needsOperator();
+        return runtime().needsOperator();
     }
 
     @Override
     public CompletableFuture<Void> confirmRelease(int release, Duration timeout) {
-        return runtime.relay.confirmRelease(release, timeout);
+        return runtime().relay.confirmRelease(release, timeout);
     }
 
     /**
@@ -633,10 +653,10 @@ public final class PaxosHost<M extends StateMachine> implements PaxosServer, Rep
      */
     @Override
     public void close() {
-        running.close();
+        start.forbidStart().ifPresent(started -> started.running.close());
     }
 
     HostRuntime<M> runtime() {
-        return runtime;
+        return running().runtime;
     }
 }

@@ -3,8 +3,10 @@ package io.paxos;
 
 import io.paxos.internal.base.jvm.OldestVersions;
 import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.DeferredStart;
 import io.paxos.internal.facade.ReleaseConfirmation;
 import io.paxos.internal.facade.backup.NodeBackup;
+import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.facade.node.CommandSkips;
 import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.facade.node.NodeMBean;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -58,14 +61,18 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
         ApiAccess.install(new PackageAccess());
     }
 
-    final LocalNode local;
+    final DeferredStart<LocalNode> start;
     private final NodeConfiguration configuration;
     private final Object metricsLock = new Object();
     private @Nullable NodeMetrics metrics;
 
     PaxosNode(LocalNode local) {
-        this.local = local;
-        this.configuration = new NodeConfiguration(local.configuration());
+        this(DeferredStart.done(local), local.configuration());
+    }
+
+    PaxosNode(DeferredStart<LocalNode> start, CheckedConfiguration checked) {
+        this.start = start;
+        this.configuration = new NodeConfiguration(checked);
     }
 
     /**
@@ -131,7 +138,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return local.submitter.submit(command, timeout);
+        return local().submitter.submit(command, timeout);
     }
 
     /** Calls {@link #submitAll(List, Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
@@ -150,7 +157,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
-        return local.submitter.submitAll(commands, timeout);
+        return local().submitter.submitAll(commands, timeout);
     }
 
     /** Calls {@link #execute(byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
@@ -178,7 +185,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        return local.submitter.execute(command, timeout);
+        return local().submitter.execute(command, timeout);
     }
 
     /**
@@ -191,12 +198,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
-        return local.submitter.ask(token, timeout);
+        return local().submitter.ask(token, timeout);
     }
 
     /** Returns the interface for a server of remote clients. */
     public ClientGateway clients() {
-        return local.gateway;
+        return local().gateway;
     }
 
     /**
@@ -211,7 +218,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public byte[] submitAndWait(byte[] command, Duration timeout) {
-        return local.submitAndWait(command, timeout, LocalCommands::submitWhenAdmitted);
+        return local().submitAndWait(command, timeout, LocalCommands::submitWhenAdmitted);
     }
 
     /**
@@ -222,15 +229,15 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
-        local.prepareToBlock();
-        return LocalNode.awaitOutcome(local.submitter.execute(command, timeout, LocalCommands::submitWhenAdmitted));
+        local().prepareToBlock();
+        return LocalNode.awaitOutcome(local().submitter.execute(command, timeout, LocalCommands::submitWhenAdmitted));
     }
 
     // ---- reads ----------------------------------------------------------------------------------------------
 
     /** Calls {@link #read(ReadLevel, Supplier, Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
     public <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(ReadLevel level, Supplier<R> reader) {
-        return local.read(level, reader);
+        return local().read(level, reader);
     }
 
     /**
@@ -247,7 +254,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     public <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(
             ReadLevel level, Supplier<R> reader, Duration timeout) {
-        return local.read(level, reader, timeout);
+        return local().read(level, reader, timeout);
     }
 
     /**
@@ -257,12 +264,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @param keys called only if a local reader has commands in flight. No keys mean that any command can matter
      */
     public void dependOnlyOn(Supplier<List<byte[]>> keys) {
-        local.dependOnlyOn(keys);
+        local().dependOnlyOn(keys);
     }
 
     /** Calls {@link #catchUp(Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
     public CompletableFuture<ReadResult<@Nullable Void>> catchUp() {
-        return local.catchUp();
+        return local().catchUp();
     }
 
     /**
@@ -270,7 +277,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * linearizable {@link #read}, but it reads no state, and so waits for no lock of a transaction.
      */
     public CompletableFuture<ReadResult<@Nullable Void>> catchUp(Duration timeout) {
-        return local.catchUp(timeout);
+        return local().catchUp(timeout);
     }
 
     /** Calls {@link #query(ReadLevel, byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
@@ -286,7 +293,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
-        return local.query(level, query, timeout);
+        return local().query(level, query, timeout);
     }
 
     /**
@@ -298,19 +305,19 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     @Override
     public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
             throws InterruptedException {
-        local.prepareToBlock();
+        local().prepareToBlock();
         return LocalNode.await(query(level, query, timeout));
     }
 
     @Override
     public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        return local.watch(query, listener);
+        return local().watch(query, listener);
     }
 
     /** Returns the reader of this node's log. It allows 256 open reads. */
     @Override
     public LogReader reader() {
-        return local.reader();
+        return local().reader();
     }
 
     // ---- leadership -------------------------------------------------------------------------------------------------
@@ -324,12 +331,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     public boolean isLeader() {
         return status().role() == NodeStatus.Role.LEADING
-                && local.runtime().serviceState().actsAsLeader();
+                && local().runtime().serviceState().actsAsLeader();
     }
 
     @Override
     public boolean awaitRelease(int release, Duration timeout) throws InterruptedException {
-        local.prepareToBlock();
+        local().prepareToBlock();
         return ReplicatedLog.super.awaitRelease(release, timeout);
     }
 
@@ -351,7 +358,8 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @return an action that stops and removes the task, without waiting for it
      */
     public Runnable whileLeading(LeaderTask task) {
-        return local.whileLeading(task);
+        Objects.requireNonNull(task, "task");
+        return start.registerWhenStarted(running -> running.whileLeading(task));
     }
 
     // ---- lifecycle and administration -------------------------------------------------------------------------------
@@ -367,7 +375,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public void awaitReady(Duration timeout) {
-        local.awaitReady(timeout);
+        local().awaitReady(timeout);
     }
 
     /**
@@ -380,7 +388,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public NodeEnd awaitEnd() throws InterruptedException {
-        return local.awaitEnd();
+        return local().awaitEnd();
     }
 
     /**
@@ -393,12 +401,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public boolean needsOperator() {
-        return local.needsOperator();
+        return local().needsOperator();
     }
 
     @Override
     public CompletableFuture<Void> confirmRelease(int release, Duration timeout) {
-        return ReleaseConfirmation.start(local, release, false, timeout);
+        return ReleaseConfirmation.start(local(), release, false, timeout);
     }
 
     /**
@@ -411,7 +419,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *     waits at a {@link #failedCommand}, or has stopped
      */
     public CompletableFuture<Long> snapshot() {
-        return local.snapshot();
+        return local().snapshot();
     }
 
     /**
@@ -424,7 +432,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public BackupReport backup(Path file) throws IOException, InterruptedException {
-        return NodeBackup.write(local, file);
+        return NodeBackup.write(local(), file);
     }
 
     /**
@@ -433,7 +441,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * there, use {@link FailedCommand#readFrom}.
      */
     public Optional<FailedCommand> failedCommand() {
-        return Optional.ofNullable(local.runtime().failure()).map(view -> new FailedCommand(view.failure()));
+        return Optional.ofNullable(local().runtime().failure()).map(view -> new FailedCommand(view.failure()));
     }
 
     /**
@@ -450,7 +458,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @throws IllegalArgumentException if the checksum is malformed
      */
     public CompletableFuture<@Nullable Void> skipCommand(Position position, String checksum) {
-        return CommandSkips.skip(local, position, checksum, SkipRequest.Scope.ONE);
+        return CommandSkips.skip(local(), position, checksum, SkipRequest.Scope.ONE);
     }
 
     /**
@@ -459,7 +467,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * node stops. It never uses force.
      */
     public CompletableFuture<@Nullable Void> skipCommandSeries(Position position, String checksum) {
-        return CommandSkips.skip(local, position, checksum, SkipRequest.Scope.SERIES);
+        return CommandSkips.skip(local(), position, checksum, SkipRequest.Scope.SERIES);
     }
 
     /**
@@ -470,12 +478,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * <p>The refusal names a running voter that has not failed at the command. If it makes no progress, stop it.
      */
     public CompletableFuture<@Nullable Void> forceSkipCommand(Position position, String checksum) {
-        return CommandSkips.skip(local, position, checksum, SkipRequest.Scope.FORCED);
+        return CommandSkips.skip(local(), position, checksum, SkipRequest.Scope.FORCED);
     }
 
     /** Transfers leadership to the most suitable voter. See {@link #transferLeadership(NodeId)}. */
     public CompletableFuture<NodeId> transferLeadership() {
-        return local.runtime().transferLeadership(null);
+        return local().runtime().transferLeadership(null);
     }
 
     /**
@@ -489,7 +497,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @throws IllegalArgumentException if the target is this node or not a voter
      */
     public CompletableFuture<NodeId> transferLeadership(NodeId target) {
-        return local.transferLeadership(target);
+        return local().transferLeadership(target);
     }
 
     /**
@@ -506,18 +514,18 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @throws UnsupportedOperationException if the node belongs to a {@link PaxosHost}
      */
     public CompletableFuture<MembershipOutcome> changeMembership(MembershipChange change, Duration timeout) {
-        return local.changeMembership(change, timeout);
+        return local().changeMembership(change, timeout);
     }
 
     /** Returns the current leader, or empty if this node knows none or has stopped. Never blocks. */
     @Override
     public Optional<NodeId> leader() {
-        return local.leader();
+        return local().leader();
     }
 
     /** Returns the latest status. Never blocks, and also works after the node has stopped. */
     public NodeStatus status() {
-        return local.status();
+        return local().status();
     }
 
     /** Returns the cluster's name. */
@@ -528,7 +536,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
 
     @Override
     public NodeId node() {
-        return local.node();
+        return configuration.node();
     }
 
     @Override
@@ -538,12 +546,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
 
     /** Returns the totals since this node started. Never blocks. */
     public NodeCounts counts() {
-        return local.counts();
+        return local().counts();
     }
 
     /** Registers an observer of this node's timings, and returns an action that removes it. */
     public Runnable observe(NodeTimings timings) {
-        return local.observe(timings);
+        return local().observe(timings);
     }
 
     /** Returns the node's metrics. The first call starts the measurements for {@link NodeMetrics#figures}. */
@@ -551,7 +559,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     public NodeMetrics metrics() {
         synchronized (metricsLock) {
             if (metrics == null) {
-                metrics = new NodeMetrics(local);
+                metrics = new NodeMetrics(local());
             }
             return metrics;
         }
@@ -565,7 +573,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     public Runnable registerMBean() {
         Runnable unregister = NodeMBean.register(cluster(), status().node(), metrics()::all, this::observe);
-        local.runtime().runAtEnd(unregister);
+        local().runtime().runAtEnd(unregister);
         return unregister;
     }
 
@@ -582,12 +590,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *     clocks, and the result is this machine's time
      */
     public Optional<Instant> timeOfDay() {
-        return local.timeOfDay();
+        return local().timeOfDay();
     }
 
     /** Returns the usable space of the data directory at the last periodic check, or empty if that failed. */
     public OptionalLong diskFreeBytes() {
-        return local.diskFreeBytes();
+        return local().diskFreeBytes();
     }
 
     /**
@@ -596,7 +604,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public NodeHealth health() {
-        return local.health();
+        return local().health();
     }
 
     /**
@@ -605,7 +613,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public Set<RestartHazard> restartHazards() {
-        return local.restartHazards();
+        return local().restartHazards();
     }
 
     /**
@@ -619,7 +627,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     @Override
     public void close() {
-        local.close();
+        start.forbidStart().ifPresent(LocalNode::close);
     }
 
     /** Returns the settings with which this node was started. */
@@ -628,6 +636,6 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
     }
 
     LocalNode local() {
-        return local;
+        return start.get();
     }
 }

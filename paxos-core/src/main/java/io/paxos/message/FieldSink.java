@@ -86,6 +86,10 @@ interface FieldSink {
         return putList(proposals, this::putProposal);
     }
 
+    default FieldSink putNodes(List<NodeId> nodes) {
+        return putList(nodes, this::putNode);
+    }
+
     default FieldSink putRanges(List<SlotRange> ranges) {
         return putList(ranges, this::putRange);
     }

@@ -170,6 +170,10 @@ final class FieldSource {
         return getList("proposals", PROPOSAL_BYTES, this::getProposal);
     }
 
+    List<NodeId> getNodes() {
+        return getList("nodes", Integer.BYTES, this::getNode);
+    }
+
     List<SlotRange> getRanges() {
         return getList("slot ranges", RANGE_BYTES, this::getRange);
     }

@@ -870,6 +870,22 @@ public sealed interface Message {
         }
     }
 
+    /**
+     * Lists the voters in the configuration of a node with automatic joins. Needs frame version 7. Safety never depends
+     * on it.
+     *
+     * @param heardVoters the voters from whose voting directories the sender has recently received a frame
+     * @param hasVoted whether the sender's directory has ever promised or voted
+     */
+    record Declaration(List<NodeId> voters, List<NodeId> heardVoters, boolean hasVoted) implements Message {
+        public Declaration {
+            AllowedRange.require("declared voters", voters.size(), 1, Membership.VOTERS_MAX);
+            AllowedRange.require("heard voters", heardVoters.size(), 0, Membership.VOTERS_MAX);
+            voters = List.copyOf(voters);
+            heardVoters = List.copyOf(heardVoters);
+        }
+    }
+
     // ---- failed commands -------------------------------------------------------------------------------------
 
     /**

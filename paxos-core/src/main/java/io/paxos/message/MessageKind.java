@@ -432,6 +432,12 @@ enum MessageKind {
             Message.Settings.class,
             (m, out) -> out.putInt(m.batchBytesMax()).putSettings(m.values()).putBoolean(m.wantsReply()),
             in -> new Message.Settings(in.getInt(), in.getSettings(), in.getBoolean())),
+    DECLARATION(
+            172,
+            FrameCodec.SETTINGS_VERSION,
+            Message.Declaration.class,
+            (m, out) -> out.putNodes(m.voters()).putNodes(m.heardVoters()).putBoolean(m.hasVoted()),
+            in -> new Message.Declaration(in.getNodes(), in.getNodes(), in.getBoolean())),
     PREFIX_AGE(
             168,
             FrameCodec.PREFIX_AGE_VERSION,

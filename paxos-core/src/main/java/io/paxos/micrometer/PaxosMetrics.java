@@ -8,6 +8,7 @@ import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.internal.base.jvm.OldestVersions;
+import io.paxos.internal.facade.ApiAccess;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +32,9 @@ public final class PaxosMetrics implements MeterBinder, AutoCloseable {
                 Timer.Builder.class,
                 "serviceLevelObjectives");
         this.server = Objects.requireNonNull(server, "server");
-        var unused = server.metrics(); // starts the measurements
+        ApiAccess.api().startOf(server).whenStarted(started -> {
+            var unused = server.metrics(); // starts the measurements
+        });
     }
 
     /** Calls {@link #PaxosMetrics(PaxosServer)}. */
@@ -46,8 +49,12 @@ public final class PaxosMetrics implements MeterBinder, AutoCloseable {
 
     /** Registers the meters. A second call with the same registry has no effect. */
     @Override
-    public synchronized void bindTo(MeterRegistry registry) {
+    public void bindTo(MeterRegistry registry) {
         Objects.requireNonNull(registry, "registry");
+        ApiAccess.api().startOf(server).whenStarted(started -> bindNow(registry));
+    }
+
+    private synchronized void bindNow(MeterRegistry registry) {
         bindings.computeIfAbsent(registry, each -> RegistryBinding.open(server, each));
     }
 

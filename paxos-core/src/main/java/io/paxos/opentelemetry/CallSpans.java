@@ -7,10 +7,13 @@ import io.opentelemetry.api.trace.SpanBuilder;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.context.Context;
 import io.paxos.Outcome;
 import io.paxos.PaxosException;
+import io.paxos.PaxosServer;
 import io.paxos.ReadResult;
 import io.paxos.ResultGoneException;
+import io.paxos.internal.base.LibraryVersion;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.base.jvm.OldestVersions;
 import io.paxos.model.Position;
@@ -36,8 +39,17 @@ record CallSpans(Function<String, SpanBuilder> builders) {
     static CallSpans of(OpenTelemetry telemetry) {
         OldestVersions.requireMethod(
                 "io.opentelemetry:opentelemetry-api", OldestVersions.OPENTELEMETRY, OpenTelemetry.class, "noop");
-        Tracer tracer = telemetry.getTracer("io.paxos");
+        Tracer tracer = telemetry.getTracer("io.paxos", LibraryVersion.TEXT);
         return new CallSpans(name -> tracer.spanBuilder(name).setSpanKind(SpanKind.CLIENT));
+    }
+
+    /** Adds the cluster and the node to each span, if the target is a member. */
+    CallSpans about(Object target) {
+        return target instanceof PaxosServer server
+                ? with(span -> span.setAttribute(
+                                "paxos.cluster", server.cluster().name())
+                        .setAttribute("paxos.node", server.node().toString()))
+                : this;
     }
 
     CallSpans with(UnaryOperator<SpanBuilder> adjustment) {
@@ -80,7 +92,8 @@ record CallSpans(Function<String, SpanBuilder> builders) {
      * callbacks first, and they may block. If the caller cancels or completes the twin, the future follows.
      */
     static <T> CompletableFuture<T> follow(Span span, CompletableFuture<T> source) {
-        if (!span.isRecording()) {
+        Context caller = Context.current();
+        if (!span.isRecording() && caller.equals(Context.root())) {
             return source;
         }
         CompletableFuture<T> twin = new CompletableFuture<>();
@@ -89,7 +102,8 @@ record CallSpans(Function<String, SpanBuilder> builders) {
             try {
                 end(span, value, thrown);
             } finally {
-                complete(twin, value, thrown);
+                caller.wrap((Runnable) () -> complete(twin, value, thrown))
+                        .run(); // A chained call continues the trace.
             }
         });
         return twin;

@@ -39,11 +39,14 @@ public final class PaxosTracing {
      * If you implement the log yourself, {@code submit} calls its {@code execute}, to learn the position.
      */
     public static ReplicatedLog traceLog(ReplicatedLog log, OpenTelemetry telemetry) {
-        return new TracedLog(Objects.requireNonNull(log, "log"), CallSpans.of(telemetry));
+        return new TracedLog(
+                Objects.requireNonNull(log, "log"), CallSpans.of(telemetry).about(log));
     }
 
     /** Returns a view whose logs and transactions create spans. A joint read creates one for each of its queries. */
     public static ReplicatedGroups traceGroups(ReplicatedGroups groups, OpenTelemetry telemetry) {
-        return new TracedGroups(Objects.requireNonNull(groups, "groups"), CallSpans.of(telemetry));
+        return new TracedGroups(
+                Objects.requireNonNull(groups, "groups"),
+                CallSpans.of(telemetry).about(groups));
     }
 }

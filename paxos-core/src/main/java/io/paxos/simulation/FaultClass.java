@@ -151,7 +151,13 @@ public enum FaultClass {
      * The transports {@linkplain io.paxos.transport.Transport.Receiver#peerEnded report} ended processes. Some reports
      * are late, missing or false. If the seed decides, one run in four has it.
      */
-    END_REPORTS;
+    END_REPORTS,
+    /**
+     * The nodes {@linkplain io.paxos.NodeBuilder#autoJoin join automatically}, so a wiped voter must get its vote back
+     * without an operator. It applies only to one log without {@link #MEMBERSHIP} and {@link #RESTORES}. If the seed
+     * decides, up to half of such runs with {@link #WIPED_DIRECTORY} have it.
+     */
+    AUTO_JOIN;
 
     private final boolean survivable;
 

@@ -31,6 +31,9 @@ public final class PathCheck {
     private static final Pattern LINE_SYNTAX = Pattern.compile(
             "\\h[#;]|;$|&&|\\h&$|[|<>\\\\]|\\h--\\p{Alpha}" + "|\\h[A-Z_]+=|\\{[^}]*,[^}]*}|%\\p{Alpha}(?!\\p{Alnum})");
 
+    /** Such as the beginning of {@code file:/data}, {@code file:data} or {@code s3://bucket}, but no drive letter. */
+    private static final Pattern URL_SCHEME = Pattern.compile("(?i)(file|classpath):|[a-z][a-z0-9+.-]+:$");
+
     /** A space at either end, or a character such as the carriage return of a script that was saved on Windows. */
     private static final Pattern INVISIBLE_CHARACTER = Pattern.compile("^\\h|\\h$|[\\p{Cc}\\x{feff}]");
 
@@ -82,6 +85,9 @@ public final class PathCheck {
         }
         if (LINE_SYNTAX.matcher(name).find() || (isFirst && (name.startsWith("#") || name.startsWith("=")))) {
             return "a comment or other shell syntax that no shell has read";
+        }
+        if (isFirst && URL_SCHEME.matcher(name).lookingAt()) {
+            return "the scheme of a URL";
         }
         if (isFirst && name.startsWith("@")) {
             return "the name of an argument file that was not read";

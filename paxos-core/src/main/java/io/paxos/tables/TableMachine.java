@@ -15,12 +15,14 @@ import io.paxos.internal.tables.state.BatchSender;
 import io.paxos.internal.tables.state.TableLimits;
 import io.paxos.internal.tables.state.TableReplica;
 import io.paxos.model.Entry;
+import io.paxos.model.Internal;
 import java.io.DataInput;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,12 +96,24 @@ public final class TableMachine implements NodeAwareStateMachine {
                 tables, "no node runs this TableMachine; pass it to stateMachine(), and call start() first");
     }
 
+    /** Like {@link #tables}, for a framework. If no node runs this machine at the first use, the action starts it. */
+    @Internal
+    public Tables tablesAfter(Runnable start) {
+        Supplier<TableRuntime> runtime = () -> {
+            if (tables == null) {
+                start.run();
+            }
+            return tables().runtime();
+        };
+        return new Tables(runtime, runsTwice);
+    }
+
     @Override
     public void onStart(PaxosNode node) {
         requireUnstarted();
         var sender = new BatchSender(node.node().number(), bytesMax, requestRetention.toMillis());
         var runtime = new TableRuntime(node, replica, sender);
-        tables = new Tables(runtime, runsTwice);
+        tables = new Tables(() -> runtime, runsTwice);
         runtime.start();
     }
 
@@ -107,14 +121,14 @@ public final class TableMachine implements NodeAwareStateMachine {
     public void onEnd(NodeEnd end) {
         Tables started = tables;
         if (started != null) {
-            started.runtime.stop(end.failed() ? Outcome.Reason.FAILED : Outcome.Reason.CLOSED, end.reason());
+            started.runtime().stop(end.failed() ? Outcome.Reason.FAILED : Outcome.Reason.CLOSED, end.reason());
         }
     }
 
     @Override
     public List<String> problems() {
         Tables started = tables;
-        return started == null ? List.of() : started.runtime.problems();
+        return started == null ? List.of() : started.runtime().problems();
     }
 
     @Override

@@ -35,7 +35,7 @@ final class TableUpdate<R extends @Nullable Object> extends FutureCall {
     private final Set<Table<?, ?>> used = new CopyOnWriteArraySet<>();
 
     TableUpdate(Tables tables, Function<Rows, R> function, @Nullable StoredRequest<R> request, boolean isBlocking) {
-        super(tables.timeout.toMillis(), tables.runsTwice, isBlocking);
+        super(tables.timeout().toMillis(), tables.runsTwice, isBlocking);
         this.tables = tables;
         this.function = Objects.requireNonNull(function, "function");
         this.request = request;
@@ -67,7 +67,7 @@ final class TableUpdate<R extends @Nullable Object> extends FutureCall {
 
     /** Waits for the end. A failure of the library gets the caller's stack trace. */
     R await() {
-        tables.runtime.await(this, ended);
+        tables.runtime().await(this, ended);
         if (end() instanceof CallEnd.Returned) {
             return result();
         }
@@ -98,12 +98,13 @@ final class TableUpdate<R extends @Nullable Object> extends FutureCall {
             return CallFailures.of(new Outcome.Unknown(Optional.empty(), unknown.detail() + healthSuffix()));
         }
         if (end instanceof CallEnd.Full full) {
-            return new TableException(TableException.Reason.FULL, tables.runtime.describeUse(full.concernsRequests()));
+            return new TableException(
+                    TableException.Reason.FULL, tables.runtime().describeUse(full.concernsRequests()));
         }
         CallEnd.TimedOut timedOut = (CallEnd.TimedOut) end;
         return new TableException(
                 TableException.Reason.TIMEOUT,
-                "the update had no effect within " + tables.timeout.toMillis() + " ms: " + timedOut.detail()
+                "the update had no effect within " + tables.timeout().toMillis() + " ms: " + timedOut.detail()
                         + describeContention(timedOut.contendedKey()) + healthSuffix());
     }
 
@@ -116,7 +117,7 @@ final class TableUpdate<R extends @Nullable Object> extends FutureCall {
     }
 
     private String healthSuffix() {
-        List<String> reasons = tables.runtime.node().health().reasons();
+        List<String> reasons = tables.runtime().node().health().reasons();
         return reasons.isEmpty() ? "" : "; " + String.join("; ", reasons);
     }
 }

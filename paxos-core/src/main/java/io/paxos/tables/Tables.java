@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,24 +46,37 @@ import org.jspecify.annotations.Nullable;
  * whether an update has committed. It has no token; use {@link #updateOnce} to make a retry safe.
  */
 public final class Tables {
-    final TableRuntime runtime;
+    private final Supplier<TableRuntime> runtimes;
     final TableDeclarations declarations;
     final boolean runsTwice;
-    final Duration timeout;
 
-    Tables(TableRuntime runtime, boolean runsTwice) {
-        this(
-                runtime,
-                new TableDeclarations(),
-                runsTwice,
-                runtime.node().configuration().submitTimeout());
+    /** Null for the timeout of the node. */
+    private final @Nullable Duration ownTimeout;
+
+    /** @param runtimes returns the same runtime each time, and may first start its node */
+    Tables(Supplier<TableRuntime> runtimes, boolean runsTwice) {
+        this(runtimes, new TableDeclarations(), runsTwice, null);
     }
 
-    private Tables(TableRuntime runtime, TableDeclarations declarations, boolean runsTwice, Duration timeout) {
-        this.runtime = runtime;
+    private Tables(
+            Supplier<TableRuntime> runtimes,
+            TableDeclarations declarations,
+            boolean runsTwice,
+            @Nullable Duration ownTimeout) {
+        this.runtimes = runtimes;
         this.declarations = declarations;
         this.runsTwice = runsTwice;
-        this.timeout = timeout;
+        this.ownTimeout = ownTimeout;
+    }
+
+    TableRuntime runtime() {
+        return runtimes.get();
+    }
+
+    Duration timeout() {
+        return ownTimeout != null
+                ? ownTimeout
+                : runtime().node().configuration().submitTimeout();
     }
 
     /**
@@ -86,7 +100,7 @@ public final class Tables {
      */
     public Tables withTimeout(Duration limit) {
         AllowedRange.require("timeout", limit, Duration.ofMillis(1), Duration.ofDays(1));
-        return new Tables(runtime, declarations, runsTwice, limit);
+        return new Tables(runtimes, declarations, runsTwice, limit);
     }
 
     /**
@@ -147,7 +161,7 @@ public final class Tables {
             Function<Rows, R> function, @Nullable StoredRequest<R> request, boolean isBlocking) {
         FunctionScope.requireOutside();
         var update = new TableUpdate<>(this, function, request, isBlocking);
-        runtime.submit(update);
+        runtime().submit(update);
         return update;
     }
 
@@ -177,8 +191,8 @@ public final class Tables {
     /** Keeps the capture itself out of the caller's frame, so that the end of a long read frees it. */
     private ReadResult<ReadCaptures.OpenCapture> captureAt(ReadLevel level) {
         try {
-            ReadResult<StateCapture> state = runtime.capture(level, timeout);
-            return new ReadResult<>(runtime.reads().open(state.value()), state.slot(), state.age());
+            ReadResult<StateCapture> state = runtime().capture(level, timeout());
+            return new ReadResult<>(runtime().reads().open(state.value()), state.slot(), state.age());
         } catch (TimeoutException late) {
             throw new TableException(TableException.Reason.TIMEOUT, "the node has not answered a read in time", late);
         } catch (InterruptedException interrupted) {
@@ -197,11 +211,11 @@ public final class Tables {
     public Watch watch(Table<?, ?> table, Consumer<Rows> listener) {
         Objects.requireNonNull(listener, "listener");
         FunctionScope.requireOutside();
-        return runtime.watches().start(runtime.node(), table.prefix, table.name(), () -> show(listener));
+        return runtime().watches().start(runtime().node(), table.prefix, table.name(), () -> show(listener));
     }
 
     private void show(Consumer<Rows> listener) {
-        try (ReadCaptures.OpenCapture capture = runtime.reads().open()) {
+        try (ReadCaptures.OpenCapture capture = runtime().reads().open()) {
             Rows rows = new Rows(declarations, capture, used -> {});
             try {
                 listener.accept(rows);

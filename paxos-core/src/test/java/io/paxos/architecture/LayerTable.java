@@ -25,6 +25,8 @@ import java.util.stream.Stream;
  *   <li>{@code consumer} uses {@code node.callback} for its threads, so that a blocked store delays no node or client.
  *   <li>{@code consumer} uses {@code facade} to recognize the reader of a node, and to report to its health.
  *   <li>{@code opentelemetry} uses {@code facade} for the position of a command, which {@code submit} omits.
+ *   <li>{@code micrometer} uses {@code facade} to bind its meters without starting a node that Spring has prepared.
+ *   <li>{@code node.driver} uses {@code base.health} to say what an automatic join waits for.
  *   <li>{@code consumer} and {@code host.backup} use {@code base.jvm} to unwrap the failures of futures.
  *   <li>{@code typed} uses {@code store} for the hash of a row, and {@code base.jvm} for the running check.
  *   <li>{@code store.rocksdb} uses {@code node.callback} for the thread that frees disk space after a split.
@@ -83,7 +85,7 @@ final class LayerTable {
         row("node.apply", "base model message session storage snapshot node.event node.failure node.time");
         row(
                 "node.driver",
-                "base model message session transport protocol",
+                "base base.health model message session transport protocol",
                 "node.apply node.client node.failure node.time");
         row(
                 "node.work",
@@ -131,7 +133,7 @@ final class LayerTable {
         row("testing", API, "base base.jvm model storage transport facade tables");
 
         // No other row may use these, because their libraries can be absent at run time.
-        row("micrometer", API, "base.jvm model");
+        row("micrometer", API, "base.jvm model facade");
         row("opentelemetry", API, "base.jvm model transaction facade");
         row("sqlite", API, "base base.jvm model storage typed store");
         row("store.rocksdb", "base base.jvm model storage store node.callback");

@@ -19,6 +19,7 @@ import io.paxos.internal.node.runtime.report.RuntimeListener;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
@@ -66,7 +67,7 @@ final class NodesUnderLoad implements Closeable {
                     new NodeSettings(
                             CLUSTER,
                             plan,
-                            false,
+                            StartMode.FOUND,
                             DriverOptions.of(
                                     TIMING, ProtocolLimits.DEFAULT, 1 << 28, 1 << 28, DiskTimeouts.of(TIMING, 60_000)),
                             100_000,

@@ -18,6 +18,7 @@ import io.paxos.internal.node.work.NodeWorkers;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.journal.JournalOptions;
 import io.paxos.journal.SegmentedJournal;
@@ -102,7 +103,7 @@ final class TurnedMember implements IdealLinkPorts, Closeable {
                 held::queueSnapshotTask,
                 startup -> {});
         var seeds = new NodeSeeds(new FoundingId(7, number), 31L * number, 31L * number);
-        core = new NodeCore(workers, plan, false, options, limiter, this, seeds);
+        core = new NodeCore(workers, plan, StartMode.FOUND, options, limiter, this, seeds);
         driver = core.driver();
         for (Part part : Part.values()) {
             allocated.put(part, 0L);

@@ -165,6 +165,15 @@ class FrameRoundTripTest {
                                 Arbitraries.of(true, false))
                         .as(Message.Settings::new);
             }
+            case DECLARATION -> {
+                var nodes = Arbitraries.integers()
+                        .between(1, 99)
+                        .map(NodeId::new)
+                        .list()
+                        .ofMaxSize(7);
+                yield Combinators.combine(nodes.ofMinSize(1), nodes, Arbitraries.of(true, false))
+                        .as(Message.Declaration::new);
+            }
             case PREFIX_AGE ->
                 Combinators.combine(prefixes(), Arbitraries.longs().between(0, Message.PrefixAge.MILLIS_MAX))
                         .as(Message.PrefixAge::new);

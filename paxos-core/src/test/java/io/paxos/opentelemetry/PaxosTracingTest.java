@@ -66,6 +66,7 @@ class PaxosTracingTest {
     private static String describe(SpanData span) {
         var attributes = new TreeMap<String, Object>();
         span.getAttributes().forEach((key, value) -> attributes.put(key.getKey(), value));
+        attributes.keySet().removeAll(List.of("paxos.cluster", "paxos.node"));
         assertEquals(attributes.containsKey("error.type"), span.getStatus().getStatusCode() == StatusCode.ERROR);
         assertEquals("", span.getStatus().getDescription());
         assertEquals(List.of(), span.getEvents());
@@ -124,6 +125,27 @@ class PaxosTracingTest {
             assertThrows(IllegalArgumentException.class, () -> log.submitAll(List.of(DEPOSIT), Duration.ZERO));
             String failed = "paxos.submit {error.type=java.lang.IllegalArgumentException, paxos.outcome=failed}";
             assertEquals(List.of(failed, failed), takeSpans());
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // The scope only needs to be closed.
+    void aChainedCallContinuesTheTraceAndNamesItsNode() {
+        try (var cluster = TestCluster.of(1, Accounts::new)) {
+            ReplicatedLog log = PaxosTracing.traceLog(cluster.leader(), telemetry);
+            Span request = telemetry.getTracer("test").spanBuilder("request").startSpan();
+            CompletableFuture<byte[]> chain;
+            try (Scope unused = request.makeCurrent()) {
+                chain = log.submit(DEPOSIT).thenCompose(first -> log.submit(DEPOSIT));
+            }
+            chain.join();
+
+            assertEquals(2, exporter.getFinishedSpanItems().size());
+            for (SpanData span : exporter.getFinishedSpanItems()) {
+                assertEquals(request.getSpanContext().getSpanId(), span.getParentSpanId());
+                assertEquals("test", span.getAttributes().get(AttributeKey.stringKey("paxos.cluster")));
+                assertEquals("n1", span.getAttributes().get(AttributeKey.stringKey("paxos.node")));
+            }
         }
     }
 

@@ -76,6 +76,9 @@ final class PathCheckTest {
             assertRefused(Path.of(text), "a stray space or a control character");
         }
         assertRefused(Path.of("@directory.txt"), "an argument file that was not read");
+        for (String text : List.of("file:/data", "file:data", "classpath:data", "s3://bucket")) {
+            assertRefused(Path.of(text), "the scheme of a URL");
+        }
     }
 
     @Test

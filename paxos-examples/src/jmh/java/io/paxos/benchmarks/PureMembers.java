@@ -7,6 +7,7 @@ import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Message;
 import io.paxos.model.Ballot;
@@ -44,7 +45,7 @@ final class PureMembers {
                     ProtocolLimits.DEFAULT,
                     LeaseTerms.OFF,
                     31L * self.node().number(),
-                    false));
+                    StartMode.FOUND));
         }
         for (int tick = 1; leader < 0; tick++) {
             if (tick > TICKS_MAX) {

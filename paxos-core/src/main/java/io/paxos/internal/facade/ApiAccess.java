@@ -3,6 +3,7 @@ package io.paxos.internal.facade;
 
 import io.paxos.ClusterLayout;
 import io.paxos.CommandTooLargeException;
+import io.paxos.HostBuilder;
 import io.paxos.InvalidCommandException;
 import io.paxos.MembershipChange;
 import io.paxos.Metric;
@@ -19,6 +20,7 @@ import io.paxos.PaxosServer;
 import io.paxos.ReadRefusedException;
 import io.paxos.ReadTimedOutException;
 import io.paxos.ResultGoneException;
+import io.paxos.StateMachine;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.jvm.HiddenMember;
@@ -55,6 +57,14 @@ public abstract class ApiAccess {
     public abstract PaxosNode export(LocalNode node);
 
     public abstract LocalNode localOf(PaxosNode node);
+
+    /** Checks the settings, and returns a node that starts at its first use. */
+    public abstract PaxosNode prepare(NodeBuilder builder);
+
+    /** Checks the settings, and returns a host that starts at its first use. */
+    public abstract <M extends StateMachine> PaxosHost<M> prepare(HostBuilder<M> builder);
+
+    public abstract DeferredStart<?> startOf(PaxosServer server);
 
     public abstract CheckedConfiguration check(NodeBuilder builder);
 

@@ -49,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Learners do not take part, because safety does not depend on their state. The founding names them by node only.
  * They can request it from an activated voter at any time ({@link NonVotingReplica}).
  *
+ * <p>An activated member refuses the greeting of any other directory. With automatic joins, a fresh node then leaves
+ * this agreement, and joins without a vote.
+ *
  * <p>A member announces adoption and activation, even to itself, only after they are forced (fsynced).
  */
 final class FoundingAgreement {
@@ -57,6 +60,7 @@ final class FoundingAgreement {
     private final FoundingPlan plan;
     private final FoundingId idIfFounder;
     private final Timing timing;
+    private final boolean joinsAutomatically;
     private final TreeMap<NodeId, MemberId> greetingSenders = new TreeMap<>();
     private final TreeSet<NodeId> confirmed = new TreeSet<>();
     private @Nullable Founding adopted;
@@ -64,11 +68,14 @@ final class FoundingAgreement {
     /** The founding of a running cluster whose plan differs from this node's. Only used to explain a refusal. */
     private @Nullable Founding mismatchedFounding;
 
+    private boolean isRefused;
     private boolean activated;
     private boolean isActivationDurable;
     private long nextGreetingMillis = Long.MIN_VALUE;
 
-    FoundingAgreement(DurableState recovered, FoundingPlan plan, FoundingId idIfFounder, Timing timing) {
+    FoundingAgreement(
+            DurableState recovered, FoundingPlan plan, FoundingId idIfFounder, Timing timing, StartMode mode) {
+        this.joinsAutomatically = mode.isAutomatic();
         this.self = recovered.self();
         this.plan = plan;
         this.idIfFounder = idIfFounder;
@@ -82,6 +89,11 @@ final class FoundingAgreement {
     /** Whether this member may promise and vote: its activation is durable. */
     boolean isActive() {
         return isActivationDurable;
+    }
+
+    /** Whether this node should join the cluster that has refused it. One that has adopted a founding cannot. */
+    boolean mustJoin() {
+        return joinsAutomatically && isRefused && adopted == null;
     }
 
     @Nullable
@@ -180,13 +192,7 @@ final class FoundingAgreement {
         } else if (message instanceof FoundingActivation activation) {
             onActivation(from, activation, out);
         } else if (message instanceof FoundingRefusal refusal) {
-            if (!isActivationDurable) {
-                Membership theirs =
-                        mismatchedFounding != null && mismatchedFounding.id().equals(refusal.id())
-                                ? mismatchedFounding.membership()
-                                : null;
-                out.notice(new Notice.Refused(from, refusal.id(), theirs));
-            }
+            onRefusal(from, refusal.id(), out);
         } else if (!isActivationDurable && message instanceof FollowAnswer answer) {
             if (!plan.matches(answer.founding().membership())) {
                 mismatchedFounding = answer.founding();
@@ -197,6 +203,23 @@ final class FoundingAgreement {
             return false;
         }
         return true;
+    }
+
+    private void onRefusal(MemberId from, FoundingId theirs, EffectsBuilder out) {
+        isRefused = true;
+        if (isActivationDurable || mustJoin()) {
+            return;
+        }
+        if (joinsAutomatically && !theirs.equals(adoptedId())) {
+            reportConflict(
+                    out,
+                    from + " belongs to founding " + theirs + ", but this directory has begun " + adoptedId()
+                            + "; it has never voted, so delete it");
+        } else if (!joinsAutomatically) {
+            Founding known = mismatchedFounding;
+            Membership membership = known != null && known.id().equals(theirs) ? known.membership() : null;
+            out.notice(new Notice.Refused(from, theirs, membership));
+        }
     }
 
     /**
@@ -219,21 +242,21 @@ final class FoundingAgreement {
         if (activated) {
             answerGreetingAfterActivation(from, greeting, out);
         } else if (!plan.voters().contains(from.node())) {
-            requestStop(
+            reportConflict(
                     out, from + " greets as a founding voter but is not among the founding voters " + plan.voters());
         } else if (greeting.configuration() != plan.checksum()) {
-            requestStop(
+            reportConflict(
                     out,
                     from + " is configured with another founding plan than this node: " + plan.describe()
                             + "; every founding member must be configured alike");
         } else if (adopted != null && !adopted.membership().isVoter(from)) {
-            requestStop(
+            reportConflict(
                     out,
                     from + " was reformatted after founding " + adopted.id()
                             + " was adopted; no member has voted yet, so reformat all founding members");
         } else if (!greeting.adopted().isNone()
                 && (adopted == null ? isFounder() : !greeting.adopted().equals(adoptedId()))) {
-            requestStop(
+            reportConflict(
                     out,
                     from + " adopted founding " + greeting.adopted() + " but this node "
                             + (adopted == null ? "is the founder and has adopted none" : "adopted " + adoptedId())
@@ -271,11 +294,11 @@ final class FoundingAgreement {
             return;
         }
         if (mine == null && !plan.matches(founding.membership())) {
-            requestStop(out, from + " offers a founding that differs from this node's plan: " + plan);
+            reportConflict(out, from + " offers a founding that differs from this node's plan: " + plan);
             return;
         }
         if (mine == null && !founding.membership().isVoter(self)) {
-            requestStop(
+            reportConflict(
                     out,
                     "founding " + founding.id() + " of " + from + " names another incarnation of this node than " + self
                             + ": this directory was reformatted after its first contact with the founder");
@@ -335,12 +358,12 @@ final class FoundingAgreement {
         out.sendAfterWrites(self.node(), new FoundingActivation(founding.id()));
     }
 
-    /** Handles a conflicting founding. An activated member refuses the sender, and any other member stops. */
+    /** Handles a conflicting founding. An activated member refuses the sender, and any other reports it. */
     private void onConflict(MemberId from, FoundingId theirs, FoundingId mine, EffectsBuilder out) {
         if (activated) {
             out.sendAfterWrites(from.node(), new FoundingRefusal(mine));
         } else {
-            requestStop(
+            reportConflict(
                     out,
                     from + " refers to founding " + theirs + " but this node adopted " + mine
                             + ": two foundings are in conflict");
@@ -355,7 +378,8 @@ final class FoundingAgreement {
         return founding;
     }
 
-    private static void requestStop(EffectsBuilder out, String reason) {
-        out.notice(new Notice.MustStop(reason));
+    /** With automatic joins, the node keeps running. A member of a running cluster may still answer it. */
+    private void reportConflict(EffectsBuilder out, String reason) {
+        out.notice(joinsAutomatically ? new Notice.FoundingBlocked(reason) : new Notice.MustStop(reason));
     }
 }

@@ -296,6 +296,9 @@ final class NonVotingReplica {
             return;
         }
         adopt(theirs, out);
+        if (founding == null) {
+            return;
+        }
         isPollAnswered |= from.node().equals(polledVoter);
         if (!answer.leader().isNone()) {
             followed.onLeaderNamed(from.node(), answer.leader(), out.nowMillis());
@@ -313,6 +316,14 @@ final class NonVotingReplica {
 
     /** Adopts and activates a voter's founding. Only activated voters answer, so all voters have adopted it. */
     private void adopt(Founding theirs, EffectsBuilder out) {
+        if (founding == null && theirs.membership().isVoter(self)) {
+            // Every founding voter has stored the founding before any of them could answer.
+            out.notice(new Notice.MustStop(
+                    "this directory is a copy from before the cluster's first start, and " + self + " has voted since."
+                            + " It must not vote again. Move it away, and start with an empty one",
+                    true));
+            return;
+        }
         if (founding == null) {
             founding = theirs;
             memberships.onFounded(theirs.membership());

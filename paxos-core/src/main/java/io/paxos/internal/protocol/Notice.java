@@ -192,6 +192,9 @@ public sealed interface Notice {
     record Refused(
             MemberId by, FoundingId founding, @Nullable Membership membership) implements Notice {}
 
+    /** A node with automatic joins cannot found a cluster for this reason. It keeps asking the other members. */
+    record FoundingBlocked(String reason) implements Notice {}
+
     /** The known-chosen prefix or an installed snapshot has changed the membership history. */
     record MembershipChanged(MembershipHistory history) implements Notice {}
 

@@ -12,6 +12,11 @@ public final class PlanMismatch {
 
     private PlanMismatch() {}
 
+    /** Returns the text for an empty node with automatic joins, which no cluster has accepted yet. */
+    public static String awaitsAdmission(NodeId self) {
+        return "waits for its admission: every voter must list " + self + ". The health of a voter shows any obstacle";
+    }
+
     /** Returns the text for an existing member, which ignores its configuration and uses the stored membership. */
     public static String ofMember(FoundingPlan configured, Membership actual) {
         return "the configured membership has no effect: this node is configured with " + configured.describe()

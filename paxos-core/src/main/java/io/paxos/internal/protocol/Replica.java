@@ -67,8 +67,7 @@ public final class Replica {
      * @param limits size limits
      * @param leases lease durations
      * @param seed the seed for all random choices; must differ at each start
-     * @param joining whether this node has a new directory and waits to be added to a running cluster. The plan then
-     *     only names the nodes to ask
+     * @param mode how a new directory becomes part of a cluster
      */
     public Replica(
             DurableState remembered,
@@ -78,12 +77,13 @@ public final class Replica {
             ProtocolLimits limits,
             LeaseTerms leases,
             long seed,
-            boolean joining) {
+            StartMode mode) {
         this.plan = plan;
         this.shared = new SharedState(remembered, timing, limits, leases, seed);
-        this.founding = new FoundingAgreement(remembered, plan, idIfFounder, timing);
+        this.founding = new FoundingAgreement(remembered, plan, idIfFounder, timing, mode);
         if (!startsAsVoter(remembered, plan)) {
-            nonVoter = new NonVotingReplica(shared, plan, joining, remembered.founding(), remembered.activated());
+            nonVoter =
+                    new NonVotingReplica(shared, plan, mode.mayJoin(), remembered.founding(), remembered.activated());
         }
         activateIfAgreed();
     }
@@ -357,6 +357,9 @@ public final class Replica {
         } else if (nonVoter != null) {
             nonVoter.onMessage(from, message, out);
         } else if (founding.onMessage(from, message, out)) {
+            if (founding.mustJoin()) {
+                nonVoter = new NonVotingReplica(shared, plan, true, null, false);
+            }
             activateIfAgreed();
         } else if (voter != null) {
             voter.onMessage(from, message, out);

@@ -81,7 +81,7 @@ public final class SharedState {
         grants = new LeaseGrants(leases);
         readers = new ReaderLeases(this);
         localReader = new LocalReader(this, new SplittableRandom(~seed).nextLong());
-        isNewDirectory = recovered.voteless() && recovered.boot() == 1;
+        isNewDirectory = recovered.boot() == 1 && (recovered.voteless() || recovered.founding() == null);
         recovered.unknown().forEach(this::addLost);
     }
 

@@ -65,6 +65,7 @@ public final class OneMembershipPerSlot implements Property {
         } else if (event instanceof TraceEvent.ChangeRequested) {
             changeRequested = true;
         } else if (event instanceof TraceEvent.MembershipChanged changed) {
+            changeRequested = true; // An automatic join needs no operator.
             return checkFeatureLevel(changed.history());
         } else if (event instanceof TraceEvent.Forced forced && changeRequested) {
             return ObservedMemberships.firstViolation(forced, this::checkRecord);

@@ -64,6 +64,7 @@ enum MessageStyle {
     WITNESS_STATE(Message.WitnessState.class, "membership", "#75688a"),
     STORED_SKIPS(Message.StoredSkips.class, "membership", "#75688a"),
     SETTINGS(Message.Settings.class, "membership", "#9587a5"),
+    DECLARATION(Message.Declaration.class, "membership", "#8f81a0"),
     LIMITED_STATE(Message.LimitedState.class, "membership", "#a597b5"),
     CLOCK_READING(Message.ClockReading.class, "membership", "#a597b5"),
     MEMBER_STATE(Message.MemberState.class, "membership", "#a597b5");

@@ -85,7 +85,7 @@ final class ChangingCluster {
                             ProtocolLimits.DEFAULT,
                             leases,
                             ++counter,
-                            state.voteless()));
+                            StartMode.of(state.voteless(), false)));
             tick(member);
         }
     }

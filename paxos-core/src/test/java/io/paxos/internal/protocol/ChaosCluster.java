@@ -105,7 +105,7 @@ final class ChaosCluster {
                     LIMITS,
                     LeaseTerms.OFF,
                     random.nextLong(),
-                    false);
+                    StartMode.FOUND);
         }
 
         void crash() {

@@ -65,7 +65,7 @@ class FoundingCounterExampleTest {
                     ProtocolLimits.DEFAULT,
                     LeaseTerms.OFF,
                     seed,
-                    false);
+                    StartMode.FOUND);
         }
     }
 

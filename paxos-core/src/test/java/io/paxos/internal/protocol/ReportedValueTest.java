@@ -52,8 +52,8 @@ final class ReportedValueTest {
                 new Founding(new FoundingId(1, 1), new Membership(1, List.of(A, B, C), List.of(), majority, 64));
         DurableState remembered =
                 new DurableState(A, 2, founding, true, Ballot.NONE, 0, 0, 0, 0, List.of(), List.of(), List.of());
-        Replica a =
-                new Replica(remembered, plan, FoundingId.NONE, Timing.DEFAULT, ONE_OF_EACH, LeaseTerms.OFF, 1, false);
+        Replica a = new Replica(
+                remembered, plan, FoundingId.NONE, Timing.DEFAULT, ONE_OF_EACH, LeaseTerms.OFF, 1, StartMode.FOUND);
         Value third = Given.value("third", 0);
         Value fifth = Given.value("fifth", 0);
 

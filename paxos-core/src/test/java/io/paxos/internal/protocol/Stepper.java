@@ -36,8 +36,8 @@ public final class Stepper {
 
     Stepper(DurableState remembered, FoundingPlan plan, ProtocolLimits limits, long seed) {
         this.self = remembered.self();
-        this.replica =
-                new Replica(remembered, plan, Given.FOUNDING, Timing.DEFAULT, limits, LeaseTerms.OFF, seed, false);
+        this.replica = new Replica(
+                remembered, plan, Given.FOUNDING, Timing.DEFAULT, limits, LeaseTerms.OFF, seed, StartMode.FOUND);
     }
 
     static Stepper leased(Given.Memory memory, LeaseTerms terms) {
@@ -55,7 +55,14 @@ public final class Stepper {
         }
         this.self = state.self();
         this.replica = new Replica(
-                state, Given.plan(founding.membership()), Given.FOUNDING, Timing.DEFAULT, limits, terms, SEED, false);
+                state,
+                Given.plan(founding.membership()),
+                Given.FOUNDING,
+                Timing.DEFAULT,
+                limits,
+                terms,
+                SEED,
+                StartMode.FOUND);
     }
 
     public static Stepper of(Given.Memory memory, ProtocolLimits limits) {

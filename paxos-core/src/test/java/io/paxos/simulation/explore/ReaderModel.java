@@ -8,6 +8,7 @@ import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Replica;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Message;
 import io.paxos.model.Command;
@@ -129,7 +130,7 @@ final class ReaderModel implements Model<ReaderModel.Node, Packet<Message>, Void
                 ProtocolLimits.DEFAULT,
                 TERMS,
                 member,
-                false);
+                StartMode.FOUND);
     }
 
     /** Also delivers the replica's messages to itself. */

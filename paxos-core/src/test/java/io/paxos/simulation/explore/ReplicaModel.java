@@ -12,6 +12,7 @@ import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Message;
 import io.paxos.message.Message.Accept;
@@ -214,7 +215,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
                 LIMITS,
                 LeaseTerms.OFF,
                 member * 1_000L + boot,
-                false);
+                StartMode.FOUND);
         List<Event> events = new ArrayList<>();
         for (History at = history; at != null; at = at.before()) {
             events.add(at.event());

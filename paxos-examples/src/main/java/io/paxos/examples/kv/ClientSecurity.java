@@ -16,7 +16,7 @@ import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.endpoint.EndpointTls;
 import io.paxos.transport.netty.internal.endpoint.SessionQuota;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
-import io.paxos.transport.netty.internal.tls.CredentialFiles;
+import io.paxos.transport.netty.internal.tls.CredentialSource;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.IOException;
 import java.util.concurrent.Executors;
@@ -40,7 +40,7 @@ public final class ClientSecurity implements AutoCloseable {
     private final boolean isExposed;
     private final @Nullable UsersFile users;
     private final int userSessionsMax;
-    private final @Nullable CredentialFiles tlsFiles;
+    private final @Nullable CredentialSource tlsSource;
     private final @Nullable EndpointTls redisTls;
     private final TlsMode tlsMode;
     final RedisGate gate;
@@ -64,7 +64,7 @@ public final class ClientSecurity implements AutoCloseable {
         this.users = users;
         this.userSessionsMax = userSessionsMax;
         this.tlsMode = tlsMode;
-        this.tlsFiles = credentials == null ? null : credentials.files();
+        this.tlsSource = credentials == null ? null : credentials.source();
         this.redisTls = credentials == null
                 ? null
                 : new EndpointTls(
@@ -94,10 +94,7 @@ public final class ClientSecurity implements AutoCloseable {
             users.applyTo(endpoint).userSessionsMax(userSessionsMax);
         }
         try {
-            return tlsFiles == null
-                    ? endpoint
-                    : endpoint.tls(tlsFiles.certificate(), tlsFiles.privateKey())
-                            .tlsOptional(tlsMode == TlsMode.OPTIONAL);
+            return tlsSource == null ? endpoint : endpoint.tlsFrom(tlsSource).tlsOptional(tlsMode == TlsMode.OPTIONAL);
         } catch (IllegalArgumentException unusable) {
             throw new IOException(unusable.getMessage(), unusable);
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.internal.connect.Address;
 import java.nio.file.Path;
@@ -15,6 +17,21 @@ public final class DeploymentOptions {
 
     @Option(names = "--no-format")
     private boolean noFormat;
+
+    @Option(names = "--auto-join")
+    private boolean autoJoin;
+
+    public boolean joinsAutomatically() {
+        return autoJoin;
+    }
+
+    /** Refuses the options that contradict {@code --auto-join}. */
+    void validate(boolean hasGroups) {
+        checkFlag(!autoJoin || !hasGroups, "--auto-join is for one log; omit it with --groups");
+        checkFlag(
+                !autoJoin || !noFormat,
+                "--auto-join formats an empty directory; omit --no-format. --join forbids a new cluster");
+    }
 
     Address listenAddressOr(Address ownEntry) {
         return listen == null ? ownEntry : listen;

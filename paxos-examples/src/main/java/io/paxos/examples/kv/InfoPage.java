@@ -2,8 +2,8 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.login.UserRight;
+import io.paxos.internal.base.LibraryVersion;
 import io.paxos.transport.netty.internal.report.InfoWriter;
-import io.paxos.transport.netty.internal.report.LibraryVersion;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;

@@ -1,101 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.NodeStartException;
 import io.paxos.examples.kv.Main.OperatorException;
-import io.paxos.journal.JournalException;
-import io.paxos.snapshot.SnapshotException;
-import io.paxos.storage.DirectoryLockedException;
-import io.paxos.storage.FileInUseException;
-import io.paxos.storage.ResourceShortageException;
-import io.paxos.storage.UnusableStateException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NotDirectoryException;
-import java.util.List;
-import java.util.Objects;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import io.paxos.internal.facade.StartFailures;
 
 /** A failure of {@code server} after which a restart would fail again or do harm. It has its own exit code. */
 public final class LastingFailure extends OperatorException {
     private static final long serialVersionUID = 1;
 
-    static final int EXIT_CODE = 4;
+    static final int EXIT_CODE = StartFailures.EXIT_CODE;
 
     /** The paragraph for {@code --help}. */
     static final String HELP = "Exit codes: 1 failed, a restart can help; 2 wrong arguments; 4 failed, do not restart.";
-
-    private static final int CAUSES_MAX = 16;
-
-    /** The JDK and RocksDB report most errors of the operating system only as text. */
-    private static final Pattern LASTING_ERROR = Pattern.compile("Permission denied|Operation not permitted"
-            + "|Read-only file system|Not a directory|Is a directory|File name too long|levels of symbolic links"
-            // Windows, in English
-            + "|Access (is )?denied|[Ww]rite protected|privilege is not held|directory name is invalid"
-            + "|filename or extension is too long|volume label syntax is incorrect|cannot be resolved by the system");
-
-    private static final Pattern PASSING_ERROR = Pattern.compile("Input/output error|No space left|quota exceeded"
-            + "|free bytes|Too many open files|Cannot allocate memory|temporarily unavailable|Stale (NFS )?file handle"
-            // Windows, in English
-            + "|used by another process|locked a portion of the file|(Sharing|Lock) violation|user-mapped section"
-            + "|not enough space on the disk|[Dd]isk (is )?full|I/O device error|cyclic redundancy check"
-            + "|device is not ready|Insufficient system resources|Not enough (memory|storage|quota)"
-            + "|paging file is too small|network name is no longer available");
 
     public LastingFailure(String message) {
         super(message);
     }
 
-    /**
-     * Classifies a failed start. Rights, the kind of a file and the directory's content last. Locks, used ports,
-     * unknown host names, missing mounts, disk errors and shortages can pass.
-     */
+    /** See {@link StartFailures#isLasting}. The text of any other {@link OperatorException} is no system error. */
     public static boolean isLasting(Exception failure) {
-        if (failure instanceof LastingFailure) {
-            return true;
-        }
-        List<Throwable> chain = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(CAUSES_MAX)
-                .toList();
-        if (chain.stream().anyMatch(LastingFailure::isLastingCause)) {
-            return true;
-        }
-        if (!(failure instanceof NodeStartException)) {
-            return false;
-        }
-        // Without a cause, no operation has failed that could succeed later.
-        return chain.size() == 1
-                || (chain.stream().anyMatch(UnusableStateException.class::isInstance)
-                        && chain.stream().noneMatch(LastingFailure::mayPass));
-    }
-
-    private static boolean isLastingCause(Throwable cause) {
-        if (cause instanceof JournalException refused) {
-            return switch (refused.kind()) {
-                case NOT_FORMATTED, ALREADY_FORMATTED, FOREIGN, DAMAGED, PROMISE_LOST, UNSUPPORTED -> true;
-                case LOCKED, FAILED, CLOSED -> false;
-            };
-        }
-        if (cause instanceof FileInUseException) {
-            return false;
-        }
-        return cause instanceof AccessDeniedException
-                || cause instanceof NotDirectoryException
-                || cause instanceof FileAlreadyExistsException
-                || (cause.getCause() == null
-                        && !(cause instanceof OperatorException)
-                        && LASTING_ERROR.matcher(cause.toString()).find());
-    }
-
-    private static boolean mayPass(Throwable cause) {
-        return cause instanceof ResourceShortageException
-                || cause instanceof DirectoryLockedException
-                || cause instanceof FileSystemException
-                || cause instanceof JournalException
-                || cause instanceof OutOfMemoryError
-                || (cause instanceof SnapshotException snapshot && snapshot.kind() == SnapshotException.Kind.FAILED)
-                || PASSING_ERROR.matcher(cause.toString()).find();
+        boolean isOwnText = failure instanceof OperatorException && failure.getCause() == null;
+        return failure instanceof LastingFailure || (!isOwnText && StartFailures.isLasting(failure));
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.OptionSwitch;
+import io.paxos.transport.netty.internal.connect.ServiceLinks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -36,10 +37,6 @@ public final class OptionVariables {
     private static final Set<String> COMMANDS = Set.of("server", "witness");
     private static final Set<String> HELP_WORDS = Set.of("-h", "--help", "-V", "--version");
 
-    /** Matches {@code NAME=value} of the variables that Kubernetes sets for a service such as {@code paxos-kv}. */
-    private static final Pattern SERVICE_LINK = Pattern.compile(
-            "\\w+_(PORT=(tcp|udp|sctp)://|SERVICE_(HOST|PORT\\w*)=|PORT_\\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?=)");
-
     /** A shorter value could occur in a message by chance. */
     private static final int QUOTED_LENGTH_MIN = 4;
 
@@ -54,8 +51,7 @@ public final class OptionVariables {
     OptionVariables(Map<String, String> environment) {
         variables = new TreeMap<>();
         environment.forEach((name, value) -> {
-            if (name.startsWith(PREFIX)
-                    && !SERVICE_LINK.matcher(name + "=" + value).lookingAt()) {
+            if (name.startsWith(PREFIX) && !ServiceLinks.isLink(name, value)) {
                 variables.put(name, value.strip()); // a value from a file often ends with a line break
             }
         });

@@ -246,6 +246,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     private void checkRanges() {
         groups.validate(name, singleLogOptions());
+        deployment.validate(groups.isEnabled());
         tls.validate();
         security.validate(host, tls);
         log.validate(clientPort != 0);

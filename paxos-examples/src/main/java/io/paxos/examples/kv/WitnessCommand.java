@@ -134,6 +134,7 @@ final class WitnessCommand implements Callable<Integer> {
         }
         OptionRange.require("--log-bytes-max", logBytesMax, 1 << 20, 1L << 50);
         founding.validate(name);
+        deployment.validate(founding.isEnabled());
         if (founding.isEnabled() && (learners != null || protocol.hasQuorums())) {
             throw new BadFlagException("--learners and --quorums are for one log; omit them with --groups");
         }
@@ -172,6 +173,7 @@ final class WitnessCommand implements Callable<Integer> {
                 .learners(List.copyOf(members.learners()))
                 .directory(data)
                 .formatIfEmpty(deployment.mayFormat())
+                .autoJoin(deployment.joinsAutomatically())
                 .join(join)
                 .witness(true)
                 .transport(transport)

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.examples.kv.resp.RespProbe;
+import io.paxos.internal.base.LibraryVersion;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.HttpAnswer;
 import io.paxos.transport.netty.internal.report.InfoParser;
-import io.paxos.transport.netty.internal.report.LibraryVersion;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.internal.base.SettingsAtFault;
+import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.AddressList;
@@ -17,6 +18,8 @@ import io.paxos.transport.netty.internal.member.TlsSettings;
 import io.paxos.transport.netty.internal.member.TransportLimits;
 import io.paxos.transport.netty.internal.member.TransportSettings;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
+import io.paxos.transport.netty.internal.tls.CredentialSource;
+import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +54,7 @@ public final class NettyTransportBuilder {
     private ByteBufAllocator allocator = PooledByteBufAllocator.DEFAULT;
     private @Nullable Sockets sockets;
     private @Nullable EventLoopGroup eventLoopGroup;
-    private @Nullable TlsFiles tlsFiles;
+    private @Nullable CredentialSource tlsSource;
     private @Nullable TlsMode tlsMode;
     private int tlsReloadMillis = CertificateReloader.INTERVAL_MILLIS_DEFAULT;
     private InstantSource clock = InstantSource.system();
@@ -145,7 +148,14 @@ public final class NettyTransportBuilder {
 
     /** Enables mutual TLS between members, as {@link #tls(Path, Path, Path)} does. */
     public NettyTransportBuilder tls(TlsFiles files) {
-        tlsFiles = Objects.requireNonNull(files, "tls");
+        return tlsFrom(Objects.requireNonNull(files, "tls").asSource());
+    }
+
+    /** Enables mutual TLS with credentials that need not be files. */
+    @Internal
+    @SuppressWarnings("exports") // for the library's Spring support
+    public NettyTransportBuilder tlsFrom(CredentialSource source) {
+        tlsSource = source;
         return this;
     }
 
@@ -337,7 +347,7 @@ public final class NettyTransportBuilder {
                 deadPeerMillis,
                 reconnectMillisMin,
                 reconnectMillisMax);
-        boolean plainByDefault = tlsFiles == null && tlsMode == null;
+        boolean plainByDefault = tlsSource == null && tlsMode == null;
         EventLoopGroup loops = sockets == null ? SharedLoops.unwrap(eventLoopGroup) : eventLoopGroup;
         Sockets selected = sockets != null ? sockets : NativeSockets.suits(loops) ? Sockets.preferred() : Sockets.NIO;
         return new NettyTransport(new TransportSettings(
@@ -356,17 +366,17 @@ public final class NettyTransportBuilder {
     }
 
     private @Nullable TlsSettings loadTls() {
-        TlsMode mode = Objects.requireNonNullElse(tlsMode, tlsFiles == null ? TlsMode.OFF : TlsMode.REQUIRED);
+        TlsMode mode = Objects.requireNonNullElse(tlsMode, tlsSource == null ? TlsMode.OFF : TlsMode.REQUIRED);
         if (mode == TlsMode.OFF) {
             return null;
         }
-        if (tlsFiles == null) {
+        if (tlsSource == null) {
             throw SettingsAtFault.mark(
                     new IllegalArgumentException("tlsMode: " + mode + " needs a certificate, a key and CAs; set tls"),
                     "tlsMode");
         }
         try {
-            return new TlsSettings(mode, tlsFiles, tlsFiles.load(clock), tlsReloadMillis, clock);
+            return new TlsSettings(mode, TlsCredentials.load(tlsSource, clock), tlsReloadMillis, clock);
         } catch (IOException unusable) {
             throw SettingsAtFault.mark(new IllegalArgumentException("tls: " + unusable.getMessage(), unusable), "tls");
         }

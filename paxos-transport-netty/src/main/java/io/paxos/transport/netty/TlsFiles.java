@@ -2,10 +2,7 @@
 package io.paxos.transport.netty;
 
 import io.paxos.transport.netty.internal.tls.CredentialFiles;
-import io.paxos.transport.netty.internal.tls.TlsCredentials;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Objects;
 
 /**
@@ -23,7 +20,7 @@ public record TlsFiles(Path certificate, Path privateKey, Path trustedCas) {
         Objects.requireNonNull(trustedCas, "trustedCas");
     }
 
-    TlsCredentials load(InstantSource clock) throws IOException {
-        return TlsCredentials.load(new CredentialFiles(certificate, privateKey, trustedCas), clock);
+    CredentialFiles asSource() {
+        return new CredentialFiles(certificate, privateKey, trustedCas);
     }
 }

@@ -56,6 +56,10 @@ public record CheckedConfiguration(
         return settings.plan().voters();
     }
 
+    public boolean joinsAutomatically() {
+        return settings.startMode().isAutomatic();
+    }
+
     public List<NodeId> localReaders() {
         return settings.options().leases().localReaders();
     }
@@ -91,6 +95,7 @@ public record CheckedConfiguration(
                 + ", alpha=" + plan.alpha() + ", directory=" + directory + ", directWrites=" + directWrites
                 + ", formatIfEmpty=" + formatIfEmpty
                 + ", rejoin=" + rejoin + (settings.joining() ? ", join=true" : "")
+                + (joinsAutomatically() ? ", autoJoin=true" : "")
                 + (clientAddress.isEmpty() ? "" : ", clientAddress=" + clientAddress)
                 + (time.isWanted() ? ", commitTime=true, clockErrorMax=" + time.errorMicrosMax() + " µs" : "")
                 + ", transport=" + transport.getClass().getName() + ", stateMachine="

@@ -20,6 +20,7 @@ import io.paxos.internal.node.driver.member.SlowJoin;
 import io.paxos.internal.node.driver.state.SnapshotStatus;
 import io.paxos.internal.node.driver.state.StateDifference;
 import io.paxos.internal.protocol.PlanMismatch;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ public final class HealthReasons {
 
     /** Returns the reasons that the status shows. */
     public static List<Problem> of(NodeStatus status, String command) {
-        return of(status, List.of(), false, command);
+        return of(status, List.of(), StartMode.FOUND, command);
     }
 
     /**
@@ -50,8 +51,9 @@ public final class HealthReasons {
         MemberChecks checks = MemberChecks.of(configuration);
         Membership membership = api().driverStatusOf(status).cluster().membership();
         List<String> unreachable = membership == null ? List.of() : checks.unreachableVoters(membership, namesSilent);
-        List<Problem> reasons = of(status, unreachable, configuration.settings().joining(), command);
-        if (!configuration.settings().joining() || membership == null) {
+        StartMode mode = configuration.settings().startMode();
+        List<Problem> reasons = of(status, unreachable, mode, command);
+        if (!mode.mayJoin() || membership == null) {
             reasons.addAll(ProblemCode.CONFIGURATION.problems(checks.mistakes(membership)));
         }
         reasons.addAll(ProblemCode.TRANSPORT.problems(configuration.transport().problems()));
@@ -81,7 +83,7 @@ public final class HealthReasons {
      * @param unreachable sentences that name the voters that the transport cannot reach
      * @param command the operator command that the advice names: {@code member} or {@code host}
      */
-    private static List<Problem> of(NodeStatus status, List<String> unreachable, boolean joining, String command) {
+    private static List<Problem> of(NodeStatus status, List<String> unreachable, StartMode mode, String command) {
         DriverStatus driver = api().driverStatusOf(status);
         List<Problem> reasons = new ArrayList<>(
                 ProblemCode.STALLED.problems(api().reportsOf(status).stalls().reasons()));
@@ -89,7 +91,7 @@ public final class HealthReasons {
             reasons.add(CALLBACKS_BLOCKED);
         }
         if (!driver.ready() && status.mayVote()) {
-            reasons.add(describeNotReady(status, unreachable, joining, command));
+            reasons.add(describeNotReady(status, unreachable, mode, command));
         }
         reasons.addAll(ProblemCode.DISK.problems(status.diskReasons()));
         if (!status.unknownSlots().isEmpty()) {
@@ -105,12 +107,13 @@ public final class HealthReasons {
         if (slowJoin != null) {
             reasons.add(ProblemCode.CHANGE_PENDING.problem(slowJoin.describe()));
         }
-        if (driver.ready() && status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE) {
+        if (driver.ready() && status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE && !mode.isAutomatic()) {
             reasons.add(ProblemCode.VOTE_LOST.problem("has no vote, so the cluster tolerates fewer failures: run `"
                     + command + " replace " + status.node() + "`"));
         }
         if (members != null && status.leader().isPresent()) { // without a leader, the first reason names the voters
-            reasons.addAll(describeMissingVotes(status, members, unreachable, command));
+            List<NodeId> wiped = mode.isAutomatic() ? List.of() : members.wipedVoters(); // AutoJoinPlan names them
+            reasons.addAll(describeMissingVotes(status, members, unreachable, wiped, command));
         }
         List<NodeId> slowPeers = driver.cluster().slowPeers();
         if (!slowPeers.isEmpty()) {
@@ -128,12 +131,12 @@ public final class HealthReasons {
 
     /** Names the other voters with which this voter could not form a quorum if the leader failed. */
     private static List<Problem> describeMissingVotes(
-            NodeStatus status, MembersView members, List<String> unreachable, String command) {
+            NodeStatus status, MembersView members, List<String> unreachable, List<NodeId> wiped, String command) {
         if (!members.history().current().isVoter(api().driverStatusOf(status).self())) {
             return List.of();
         }
         List<Problem> reasons = new ArrayList<>(ProblemCode.UNREACHABLE.problems(unreachable));
-        for (NodeId voter : members.wipedVoters()) {
+        for (NodeId voter : wiped) {
             reasons.add(ProblemCode.VOTE_LOST.problem(voter + " has lost its vote, because it runs on a new directory:"
                     + " start it with rejoin, and run `" + command + " replace " + voter + "`"));
         }
@@ -173,9 +176,9 @@ public final class HealthReasons {
     }
 
     private static Problem describeNotReady(
-            NodeStatus status, List<String> unreachable, boolean joining, String command) {
+            NodeStatus status, List<String> unreachable, StartMode mode, String command) {
         DriverStatus driver = api().driverStatusOf(status);
-        Problem cause = describeAdmission(status, joining, command);
+        Problem cause = describeAdmission(status, mode, command);
         if (cause == null) {
             cause = describeLostSlot(status);
         }
@@ -212,21 +215,28 @@ public final class HealthReasons {
     }
 
     /** Returns why the node is not part of a cluster, or null. */
-    private static @Nullable Problem describeAdmission(NodeStatus status, boolean joining, String command) {
+    private static @Nullable Problem describeAdmission(NodeStatus status, StartMode mode, String command) {
         if (status.role() == NodeStatus.Role.REMOVED) {
             return ProblemCode.REMOVED.problem(
                     "this node was removed from the cluster: stop it and delete its directory");
         }
-        String text = describeJoin(status, joining, command);
+        String text = describeJoin(status, mode, command);
         return text == null ? null : ProblemCode.NOT_JOINED.problem(text);
     }
 
-    private static @Nullable String describeJoin(NodeStatus status, boolean joining, String command) {
+    private static @Nullable String describeJoin(NodeStatus status, StartMode mode, String command) {
         ClusterView cluster = api().driverStatusOf(status).cluster();
         if (!cluster.rivals().isEmpty()) {
             return cluster.rivalReason(command);
         }
-        if (joining && cluster.membership() == null) {
+        if (mode.isAutomatic() && status.role() == NodeStatus.Role.FOUNDING) {
+            return "waits for " + status.waitingFor() + ": a new cluster needs all listed members, and joining an"
+                    + " existing one needs one of its voters";
+        }
+        if (mode.isAutomatic() && cluster.membership() == null) {
+            return PlanMismatch.awaitsAdmission(status.node()) + "; asking " + status.waitingFor();
+        }
+        if (mode.mayJoin() && cluster.membership() == null) {
             return "waits to be added: run `" + command + " add " + status.node() + " HOST:PORT"
                     + (status.incarnation().isWitness() ? " --witness" : "") + "` on a member; asking "
                     + status.waitingFor();

@@ -255,7 +255,6 @@ public final class LocalNode {
     // ---- administration ----
 
     public Runnable whileLeading(LeaderTask task) {
-        Objects.requireNonNull(task, "task");
         return runtime.leaderTasks()
                 .add((token, isActive, ended) -> task.start(new TaskLeadership(token, isActive, ended)));
     }
@@ -378,6 +377,7 @@ public final class LocalNode {
         problems.addAll(ProblemCode.WITNESS.problems(runtime.witnessProblems()));
         problems.addAll(ProblemCode.CONFIGURATION.problems(UnknownNodes.ofNode(configuration, status.membership())));
         runtime.settingDifferences().forEach(each -> problems.add(ProblemCode.CONFIGURATION.problem(each.describe())));
+        problems.addAll(isLive ? runtime.autoJoinProblems() : List.of());
         return api().health(isLive, status.isReady(), problems);
     }
 

@@ -23,7 +23,10 @@ public final class NodeProbes implements ServerProbes {
     @Override
     public List<Problem> admissionObstacles() {
         return lacksVote(node)
-                ? List.of(ProblemCode.VOTE_LOST.problem("this node waits for member replace or member add"))
+                ? List.of(ProblemCode.VOTE_LOST.problem(
+                        node.configuration().joinsAutomatically()
+                                ? "this node has no vote yet"
+                                : "this node waits for member replace or member add"))
                 : List.of();
     }
 

@@ -184,6 +184,7 @@ public final class NodeStarter {
             throw firstStartFailure(obstacle, configuration.settings().joining(), configuration.rejoin());
         }
         if (recovered.history() != null
+                || (founding != null && configuration.joinsAutomatically())
                 || (founding != null && configuration.settings().joining())) {
             return;
         }
@@ -322,7 +323,9 @@ public final class NodeStarter {
                             + " cluster is new, call formatIfEmpty(true) on the builder, or PaxosNode.format once. "
                             + JOIN_ADVICE
                             + ". If it ran before, its disk is lost or not mounted, and must not be formatted: mount"
-                            + " it, or call rejoin(true) to follow without a vote"),
+                            + " it, or call rejoin(true) to follow without a vote. With autoJoin(true) on all"
+                            + " members, each of these cases needs no further step"),
+                    "autoJoin",
                     "directory",
                     "formatIfEmpty",
                     "join",
@@ -333,7 +336,9 @@ public final class NodeStarter {
     private static NodeStart.Intent intentOf(CheckedConfiguration configuration, boolean isFormatted) {
         boolean joins = configuration.settings().joining();
         if (!joins && !configuration.rejoin()) {
-            return configuration.formatIfEmpty() ? NodeStart.Intent.FOUND : NodeStart.Intent.RESTART;
+            return configuration.formatIfEmpty() || configuration.joinsAutomatically()
+                    ? NodeStart.Intent.FOUND
+                    : NodeStart.Intent.RESTART;
         }
         if (isFormatted && MemberChecks.of(configuration).firstStartObstacle(joins, configuration.rejoin()) != null) {
             return NodeStart.Intent.RESTART; // A start that checkMembers may refuse must leave the vote untouched.

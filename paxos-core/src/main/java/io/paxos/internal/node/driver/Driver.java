@@ -20,6 +20,7 @@ import io.paxos.internal.node.driver.command.OutcomeQueries;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
+import io.paxos.internal.node.driver.member.AutoJoin;
 import io.paxos.internal.node.driver.member.ChangeOutcome;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.member.MemberSettings;
@@ -425,7 +426,7 @@ public final class Driver {
         if (parts.self.isWitness()) {
             completion.accept(new ChangeOutcome.Refused(ChangeOutcome.Reason.INVALID, NodeOutcomes.WITNESS.detail()));
         } else {
-            duties.changes().add(request, timeoutMillis, completion);
+            duties.changeMembership(request, timeoutMillis, completion);
         }
     }
 
@@ -518,6 +519,10 @@ public final class Driver {
     /** Returns the receiver of snapshot requests and {@link SnapshotPorts} results. Use it only within an iteration. */
     public SnapshotCoordinator snapshots() {
         return snapshots;
+    }
+
+    public AutoJoin autoJoin() {
+        return duties.autoJoin();
     }
 
     public MemberSettings settings() {

@@ -140,7 +140,7 @@ public final class FrameFilter {
         if (frame.sender().node().equals(self)) {
             return DropReason.OWN_NAME;
         }
-        if (!isAboutFounding(frame.message())) {
+        if (!isAboutFounding(frame.message()) && !isDeclarationOfNewNode(frame, founding)) {
             if (founding == null || !frame.founding().equals(founding.id())) {
                 return DropReason.OTHER_FOUNDING;
             }
@@ -173,6 +173,12 @@ public final class FrameFilter {
                 || message instanceof Message.FollowRequest
                 || message instanceof Message.FollowAnswer
                 || message instanceof Message.Admission;
+    }
+
+    /** A node that belongs to another cluster must never be admitted, so one side must lack a founding. */
+    private static boolean isDeclarationOfNewNode(Frame frame, @Nullable Founding founding) {
+        return frame.message() instanceof Message.Declaration
+                && (founding == null || frame.founding().isNone());
     }
 
     private static boolean isAttemptToLead(Message message) {

@@ -60,13 +60,14 @@ final class MessageRouter {
                     parts.core.step(new Event.PeerStarted(frame.sender()));
                 }
             }
+            duties.autoJoin().onFrame(frame);
             route(frame.sender(), frame.message());
         } else if (parts.filter.revealsSecondFounding(frame, parts.outbox.founding())) {
             parts.core.stop(FrameFilter.secondFoundingReason(frame.sender().node()));
         }
     }
 
-    /** Passes a message to its handler. Some bypass the core, and a node ignores beats and {@link AppliedDigest}. */
+    /** Passes a message to its handler. Some bypass the core, and some need no further handler. */
     private void route(MemberId from, Message message) {
         if (message instanceof SnapshotRequest request) {
             if (!snapshots.onRequest(from, request)) {
@@ -97,6 +98,7 @@ final class MessageRouter {
             parts.commandFeeder.onOutboundBacklog(from.node());
         } else if (!(message instanceof AppliedDigest
                         || message instanceof Message.Beat
+                        || message instanceof Message.Declaration
                         || message instanceof Message.Relayed)
                 && !duties.take(from, message)) {
             if (message instanceof Heartbeat heartbeat) {

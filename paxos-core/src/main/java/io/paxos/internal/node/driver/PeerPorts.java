@@ -2,6 +2,7 @@
 package io.paxos.internal.node.driver;
 
 import io.paxos.model.MemberAddress;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -51,4 +52,7 @@ public interface PeerPorts {
      * @param reason a message for the operator
      */
     default void onRivalFound(String reason) {}
+
+    /** Reports that this leader has begun to give these directories a vote, because the voters declare their nodes. */
+    default void onAdmitting(List<MemberId> directories) {}
 }

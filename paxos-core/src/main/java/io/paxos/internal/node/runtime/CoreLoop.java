@@ -8,6 +8,7 @@ import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.DropReason;
 import io.paxos.internal.node.driver.JournalRead;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
+import io.paxos.internal.node.driver.member.AutoJoin;
 import io.paxos.internal.node.driver.member.MemberSettings;
 import io.paxos.internal.node.driver.member.WitnessLog;
 import io.paxos.internal.node.runtime.report.NodeInstruments;
@@ -82,6 +83,10 @@ final class CoreLoop implements SerialTask {
         this.tickNanos = TimeUnit.MILLISECONDS.toNanos(tickMillis);
         this.publisher = new StatusPublisher(driver.status(), tickMillis);
         this.lock = new CoreLock(inbox, stop, this::runIteration, workers::runOnBorrowedThread);
+    }
+
+    AutoJoin autoJoin() {
+        return driver.autoJoin();
     }
 
     MemberSettings settings() {

@@ -7,6 +7,7 @@ import io.paxos.internal.base.PieceLender;
 import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.health.MonitoredTask;
+import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.node.apply.InFlightGuard;
 import io.paxos.internal.node.apply.NodeAddress;
@@ -18,6 +19,7 @@ import io.paxos.internal.node.driver.ServiceState;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.driver.failure.FailureView;
+import io.paxos.internal.node.driver.member.AutoJoin;
 import io.paxos.internal.node.driver.member.CommandLimit;
 import io.paxos.internal.node.driver.member.MemberSettings;
 import io.paxos.internal.node.driver.member.SettingDifference;
@@ -116,6 +118,7 @@ public final class NodeRuntime {
     private final InFlightGuard inFlight;
     private final WitnessLog witnessLog;
     private final MemberSettings memberSettings;
+    private final AutoJoin autoJoin;
     private final FailureRecovery failures;
     /** Whether the state machine has failed, as of the latest status. */
     private volatile boolean isRecovering;
@@ -168,6 +171,7 @@ public final class NodeRuntime {
         CoreLoop loop = newCoreLoop(workers, volume, tickMillis);
         this.witnessLog = loop.witnessLog();
         this.memberSettings = loop.settings();
+        this.autoJoin = loop.autoJoin();
         this.failures = loop.failures();
         tasks().include(MonitoredTask.APPLY, failures::problems);
         this.publisher = loop.publisher();
@@ -275,7 +279,7 @@ public final class NodeRuntime {
                 seen -> complete(seen, instruments.stallReport()));
         NodeSeeds seeds = NodeSeeds.draw(new SecureRandom());
         NodeCore core = new NodeCore(
-                workers.tasks(), settings.plan(), settings.joining(), settings.options(), limiter, ports, seeds);
+                workers.tasks(), settings.plan(), settings.startMode(), settings.options(), limiter, ports, seeds);
         core.driver().log().useVolume(volume);
         if (components.environment().isAlone()) {
             LoneReleases.keep(components, fileThread);
@@ -301,7 +305,7 @@ public final class NodeRuntime {
         boolean started = false;
         try {
             threads.get(ThreadRole.STOP).start();
-            if (settings.joining()) {
+            if (settings.startMode().mayJoin()) {
                 components.transport().joining();
             }
             components
@@ -408,6 +412,10 @@ public final class NodeRuntime {
 
     public List<SettingDifference> settingDifferences() {
         return memberSettings.differences();
+    }
+
+    public List<Problem> autoJoinProblems() {
+        return autoJoin.problems();
     }
 
     /** See {@link MemberSettings#commandLimit}. */

@@ -2,6 +2,7 @@
 package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingPlan;
 
@@ -10,7 +11,7 @@ import io.paxos.model.FoundingPlan;
  *
  * @param cluster the cluster's name
  * @param plan the members and quorums that are configured for the cluster's first start
- * @param joining whether the node joins a running cluster, in which case {@code plan} only names the nodes to contact
+ * @param startMode how a new directory becomes part of a cluster
  * @param options the driver's configuration
  * @param submittedCommandsMax maximum number of submitted commands in flight
  * @param submittedBytesMax maximum total size of these commands
@@ -21,10 +22,16 @@ import io.paxos.model.FoundingPlan;
 public record NodeSettings(
         ClusterId cluster,
         FoundingPlan plan,
-        boolean joining,
+        StartMode startMode,
         DriverOptions options,
         int submittedCommandsMax,
         long submittedBytesMax,
         int readsMax,
         int snapshotWritePercentMax,
-        long inboxBytesMax) {}
+        long inboxBytesMax) {
+
+    /** Whether the node never founds a cluster, so that {@code plan} only names the nodes to contact. */
+    public boolean joining() {
+        return !startMode.mayFound();
+    }
+}

@@ -125,6 +125,11 @@ final class TransportPeers implements PeerPorts {
     }
 
     @Override
+    public void onAdmitting(List<MemberId> directories) {
+        LOG.info("{}: admits {}, and gives each a vote when it has caught up", self.node(), directories);
+    }
+
+    @Override
     public void onRivalFound(String reason) {
         LOG.error("{}: has met a rival cluster: {}", self.node(), reason);
     }

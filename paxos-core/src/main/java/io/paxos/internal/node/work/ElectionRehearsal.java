@@ -7,6 +7,7 @@ import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
@@ -52,7 +53,15 @@ public final class ElectionRehearsal {
             var id = new FoundingId(1, 1);
             replicas.put(
                     node,
-                    new Replica(fresh, plan, id, TIMING, ProtocolLimits.DEFAULT, LeaseTerms.OFF, node.number(), false));
+                    new Replica(
+                            fresh,
+                            plan,
+                            id,
+                            TIMING,
+                            ProtocolLimits.DEFAULT,
+                            LeaseTerms.OFF,
+                            node.number(),
+                            StartMode.FOUND));
         }
     }
 

@@ -7,6 +7,7 @@ import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.state.StateComparison;
 import io.paxos.internal.protocol.Replica;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.FoundingPlan;
@@ -28,14 +29,14 @@ public final class NodeCore {
 
     /**
      * @param plan the members and quorums that are configured for the cluster's first start
-     * @param joining whether the node joins a running cluster, in which case the plan only names the nodes to contact
+     * @param mode how a new directory becomes part of a cluster
      * @param limiter limits the submitted commands in flight; the owner reserves capacity before it submits a command
      * @param ports the network, and the receiver of events
      */
     public NodeCore(
             NodeWorkers workers,
             FoundingPlan plan,
-            boolean joining,
+            StartMode mode,
             DriverOptions options,
             SubmissionLimiter limiter,
             DriverPorts ports,
@@ -48,7 +49,7 @@ public final class NodeCore {
                 options.limits(),
                 options.leases(),
                 seeds.replica(),
-                joining);
+                mode);
         this.output = new IterationOutput(workers);
         this.applier = workers.applier();
         this.commandBytesMax = options.limits().batchBytesMax() - Batch.HEADER_BYTES - Command.OVERHEAD_BYTES;
@@ -62,6 +63,9 @@ public final class NodeCore {
                 ports,
                 output,
                 seeds.driver());
+        if (mode.isAutomatic()) {
+            driver.autoJoin().declare(plan.voters());
+        }
         applier.failureMemory.use(options.failurePolicy());
         driver.failures().restore(applier.failureMemory.takeFileOfStart());
         driver.snapshots().resumeFrom(workers.partialSnapshot());

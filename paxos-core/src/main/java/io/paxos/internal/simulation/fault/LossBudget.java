@@ -9,7 +9,6 @@ import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.VoterSet;
-import io.paxos.simulation.FaultClass;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -98,7 +97,7 @@ public final class LossBudget {
                 .filter(voter -> intact.contains(membership.indexOf(voter)))
                 .count();
         return full.size() == membership.voters().size()
-                || !cluster.config().has(FaultClass.MEMBERSHIP)
+                || !cluster.config().changesMembers()
                 || 2 * intactFull > full.size();
     }
 

@@ -91,6 +91,13 @@ public final class MembershipFaults implements FaultScheduler.Fault {
             var first = openRequests.entrySet().iterator().next();
             return "the change to " + first.getKey().wanted() + " is still open: " + first.getValue();
         }
+        if (cluster.config().has(FaultClass.AUTO_JOIN) && !cluster.upgrades().changesReleases()) {
+            for (SimulatedNode node : cluster.liveMembers()) {
+                if (node.hasLostItsVote()) {
+                    return node.member() + " has not got its vote by an automatic join";
+                }
+            }
+        }
         return cluster.history().isComplete() ? null : "the last change is not complete: " + cluster.history();
     }
 

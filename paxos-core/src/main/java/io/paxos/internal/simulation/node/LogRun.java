@@ -231,7 +231,7 @@ public final class LogRun<S, I, O> {
     private long deadline() {
         boolean voteLost = cluster.nodes().stream().anyMatch(SimulatedNode::hasLostItsVote);
         long timeouts = voteLost ? 3 * SETTLE_ELECTION_TIMEOUTS : SETTLE_ELECTION_TIMEOUTS;
-        long changeMicros = config.has(FaultClass.MEMBERSHIP) ? config.alpha() * CHANGE_MICROS_PER_SLOT : 0;
+        long changeMicros = config.changesMembers() ? config.alpha() * CHANGE_MICROS_PER_SLOT : 0;
         return scheduler.nowMicros() + changeMicros + timeouts * 1_000 * config.electionTimeoutMaxMillis();
     }
 

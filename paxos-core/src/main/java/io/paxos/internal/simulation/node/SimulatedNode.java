@@ -9,6 +9,7 @@ import io.paxos.internal.node.time.NodeTime;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeStart;
 import io.paxos.internal.node.work.NodeTicks;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.simulation.fault.LossBudget;
 import io.paxos.internal.simulation.host.SimulatedHost;
 import io.paxos.internal.simulation.world.SharedHardware;
@@ -136,6 +137,14 @@ public final class SimulatedNode {
      */
     public boolean mustServeClients() {
         return isLiveMember() && !isWitness() && (joined || !cluster.history().allowsChanges());
+    }
+
+    StartMode startMode() {
+        return StartMode.of(joining, joinsAutomatically());
+    }
+
+    private boolean joinsAutomatically() {
+        return cluster.config().has(FaultClass.AUTO_JOIN);
     }
 
     /** Returns whether the directory was formatted to join a running cluster. */
@@ -432,8 +441,8 @@ public final class SimulatedNode {
             forgetDirectory();
             return;
         }
-        joining = isSpare() || cluster.history().allowsChanges();
-        formattedByMistake = byMistake && !isFoundingLearner() && !joining;
+        joining = isSpare() || (cluster.history().allowsChanges() && !joinsAutomatically());
+        formattedByMistake = byMistake && !isFoundingLearner() && !joining && !joinsAutomatically();
         oldRelease &= !joining;
         damaged = false;
         joined = false;
@@ -442,7 +451,7 @@ public final class SimulatedNode {
         disk.limitCapacity(Long.MAX_VALUE);
         disk.wipe();
         incarnation = drawIncarnation();
-        format(joining || !(byMistake || isFoundingLearner()));
+        format(joining || !(byMistake || isFoundingLearner() || joinsAutomatically()));
     }
 
     /** Replaces the machine by one with an empty directory, and starts it. */
@@ -456,6 +465,9 @@ public final class SimulatedNode {
 
     /** If {@link #wipe} formatted this voter like a new node by mistake, restarts it as a non-voter. */
     public void rejoin() {
+        if (joinsAutomatically() && hasLostItsVote() && !joined && !lostPermanently) {
+            reinstall(); // Replayed greetings of the first start may have made this node begin a second founding.
+        }
         if (!formattedByMistake || lostPermanently) {
             return;
         }

@@ -51,7 +51,7 @@ final class SimulatedPorts implements DriverPorts {
                 (frame.message() instanceof Message.MemberState || frame.message() instanceof Message.LimitedState)
                         && !cluster.upgrades().changesReleases()
                         && !cluster.config().has(FaultClass.PREFERRED_LEADERS)
-                        && !cluster.config().has(FaultClass.MEMBERSHIP);
+                        && !cluster.config().changesMembers();
         if (!process.isDead() && !isLost) {
             cluster.logObserver().onSent(node, frame.message());
 

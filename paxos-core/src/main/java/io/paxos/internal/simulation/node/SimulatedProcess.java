@@ -168,7 +168,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         this.core = new NodeCore(
                 workers,
                 node.plan(),
-                node.isJoining(),
+                node.startMode(),
                 optionsOf(node, cluster).with(cluster.upgrades().failurePolicy(node)),
                 limiter,
                 new SimulatedPorts(this, parts, recovered.boot()),

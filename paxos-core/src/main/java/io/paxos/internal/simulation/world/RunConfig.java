@@ -201,6 +201,17 @@ public final class RunConfig {
         if (draws.isOn(FaultClass.END_REPORTS, separateRandom.nextInt(4) == 0)) {
             faults.add(FaultClass.END_REPORTS);
         }
+        // A change with the largest alpha would need the limits of hasLongLog.
+        boolean mayJoin = !overrides.hosts() && !changesMembers && !has(FaultClass.RESTORES) && alpha < 1_024;
+        boolean drawsJoins = separateRandom.nextBoolean() && has(FaultClass.WIPED_DIRECTORY);
+        if (mayJoin && draws.isOn(FaultClass.AUTO_JOIN, drawsJoins)) {
+            faults.add(FaultClass.AUTO_JOIN);
+        }
+    }
+
+    /** Returns whether operators or automatic joins can change the members. */
+    public boolean changesMembers() {
+        return has(FaultClass.MEMBERSHIP) || has(FaultClass.AUTO_JOIN);
     }
 
     public boolean hasTinyLimits() {

@@ -5,6 +5,7 @@ import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.model.DurableState;
 import io.paxos.model.FoundingPlan;
@@ -79,6 +80,7 @@ public final class TurnedCluster {
                 recovered,
                 restored,
                 plan,
+                StartMode.of(log.generation > 0, false),
                 options,
                 new SubmissionLimiter(100, 100_000),
                 release,

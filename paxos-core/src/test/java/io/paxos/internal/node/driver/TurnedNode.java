@@ -23,7 +23,9 @@ import io.paxos.internal.node.work.NodeCore;
 import io.paxos.internal.node.work.NodeSeeds;
 import io.paxos.internal.node.work.NodeWorkers;
 import io.paxos.internal.node.work.ScriptedJournal;
+import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.message.Frame;
 import io.paxos.message.FrameCodec;
@@ -34,6 +36,7 @@ import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.model.SnapshotId;
@@ -70,6 +73,12 @@ public final class TurnedNode implements IdealLinkPorts {
     public final List<Sent> sent = new ArrayList<>();
     public final List<Notice> notices = new ArrayList<>();
     public final List<Divergence> divergences = new ArrayList<>();
+    /** The directories that this leader has begun to admit automatically. */
+    final List<List<MemberId>> admissions = new ArrayList<>();
+
+    /** The memberships that this node's driver has requested from its core. */
+    final List<Membership> requestedChanges = new ArrayList<>();
+
     public final List<String> stops = new ArrayList<>();
     public final List<Entry> entries = new ArrayList<>();
     public final ArrayDeque<Frame> inbox = new ArrayDeque<>();
@@ -115,6 +124,7 @@ public final class TurnedNode implements IdealLinkPorts {
             DurableState recovered,
             RestorePoint restored,
             FoundingPlan plan,
+            StartMode mode,
             DriverOptions options,
             SubmissionLimiter limiter,
             int release,
@@ -124,6 +134,11 @@ public final class TurnedNode implements IdealLinkPorts {
             @Override
             public Set<NodeId> configuredNodes() {
                 return configuredNodes;
+            }
+
+            @Override
+            public void onAdmitting(List<MemberId> directories) {
+                admissions.add(directories);
             }
         };
         this.self = recovered.self();
@@ -166,7 +181,7 @@ public final class TurnedNode implements IdealLinkPorts {
         this.workers = assembleWorkers(restored);
         var seeds =
                 new NodeSeeds(new FoundingId(6 + recovered.boot(), self.node().number()), seed, seed);
-        this.core = new NodeCore(workers, plan, log.generation > 0, options, limiter, this, seeds);
+        this.core = new NodeCore(workers, plan, mode, options, limiter, this, seeds);
         this.driver = core.driver();
         driver.agreement().connect(apply::agreedRelease, agreed -> agreed, new ReleaseMemory());
     }
@@ -320,6 +335,15 @@ public final class TurnedNode implements IdealLinkPorts {
     @Override
     public int frameVersion(NodeId node) {
         return frameVersions.applyAsInt(node);
+    }
+
+    @Override
+    public EffectExecutor.StepObserver stepObserver() {
+        return (member, event, effects) -> {
+            if (event instanceof Event.ChangeRequested requested) {
+                requestedChanges.add(requested.next());
+            }
+        };
     }
 
     @Override

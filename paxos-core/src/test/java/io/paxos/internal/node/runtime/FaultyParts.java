@@ -12,6 +12,7 @@ import io.paxos.internal.node.runtime.report.RuntimeListener;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.ScriptedJournal;
 import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.message.Frame;
@@ -100,7 +101,7 @@ public final class FaultyParts implements Transport, Application, RuntimeListene
                 new NodeSettings(
                         new ClusterId("test"),
                         new FoundingPlan(ids, new QuorumSystem.Majority(), 1_024),
-                        false,
+                        StartMode.FOUND,
                         DriverOptions.of(new Timing(10, 60, 90, 20), ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 2_000),
                         100,
                         1 << 20,

@@ -15,6 +15,7 @@ import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.ScriptedJournal;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.journal.JournalSpace;
 import io.paxos.journal.MemoryStorage;
@@ -73,7 +74,7 @@ final class HangingDisks {
                     new NodeSettings(
                             new ClusterId("test"),
                             new FoundingPlan(voters, new QuorumSystem.Majority(), 1_024),
-                            false,
+                            StartMode.FOUND,
                             DriverOptions.of(TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, PATIENCE),
                             100,
                             1 << 20,

@@ -8,6 +8,7 @@ import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.model.NodeId;
 import java.util.List;
@@ -23,7 +24,7 @@ class NodeShutdownTest {
     void theNodeEndsEvenIfTheStopThreadFailsBeforeAndDuringTheShutdown() {
         StopSignal stop = new StopSignal();
         DriverOptions options = DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000);
-        var settings = new NodeSettings(null, null, false, options, 1, 1, 1, 1, 1);
+        var settings = new NodeSettings(null, null, StartMode.FOUND, options, 1, 1, 1, 1, 1);
         var components = new NodeComponents(
                 settings,
                 null,

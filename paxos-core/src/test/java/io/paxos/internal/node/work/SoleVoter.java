@@ -21,6 +21,7 @@ import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.journal.MemoryStorage;
 import io.paxos.message.Frame;
@@ -92,7 +93,7 @@ public final class SoleVoter implements IdealLinkPorts, Application {
         core = new NodeCore(
                 workers,
                 new FoundingPlan(List.of(SELF.node()), new QuorumSystem.Majority(), 1_024),
-                false,
+                StartMode.FOUND,
                 DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000)
                         .with(snapshots)
                         .with(LeaseTerms.OFF, retention, PreferredLeaders.NONE),

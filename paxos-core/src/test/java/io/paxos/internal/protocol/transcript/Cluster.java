@@ -8,6 +8,7 @@ import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Replica;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.internal.protocol.transcript.Network.Letter;
 import io.paxos.internal.protocol.transcript.Network.Selection;
@@ -120,7 +121,7 @@ final class Cluster {
                 limits,
                 LeaseTerms.OFF,
                 nodeSeed,
-                false));
+                StartMode.FOUND));
         step(member, new Event.TimeIsNow(member.nowMillis()));
     }
 

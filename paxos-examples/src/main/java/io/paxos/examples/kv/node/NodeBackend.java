@@ -90,6 +90,7 @@ public final class NodeBackend implements KvBackend {
                 .preferredLeaders(settings.preferredLeaders())
                 .directory(settings.dataDirectory())
                 .formatIfEmpty(settings.deployment().mayFormat())
+                .autoJoin(settings.deployment().joinsAutomatically())
                 .rejoin(settings.rejoin())
                 .join(settings.join())
                 .transport(new FencedTransport(transport, stateMachine.keyspace()))

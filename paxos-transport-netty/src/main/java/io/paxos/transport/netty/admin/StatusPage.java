@@ -2,10 +2,10 @@
 package io.paxos.transport.netty.admin;
 
 import io.paxos.Metric;
+import io.paxos.internal.base.LibraryVersion;
 import io.paxos.internal.base.Markup;
 import io.paxos.transport.netty.admin.ActivityHistory.SeenLeader;
 import io.paxos.transport.netty.internal.report.InfoFields;
-import io.paxos.transport.netty.internal.report.LibraryVersion;
 import io.paxos.transport.netty.internal.report.Voters;
 import java.time.Duration;
 import java.time.Instant;

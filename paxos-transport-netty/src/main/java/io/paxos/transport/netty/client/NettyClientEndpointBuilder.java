@@ -5,6 +5,7 @@ import io.netty.channel.EventLoopGroup;
 import io.paxos.ClientGateway;
 import io.paxos.HostGateway;
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.session.SessionTable;
 import io.paxos.transport.netty.ClientGuard;
@@ -24,6 +25,7 @@ import io.paxos.transport.netty.internal.endpoint.SessionQuota;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
 import io.paxos.transport.netty.internal.tls.CredentialFiles;
+import io.paxos.transport.netty.internal.tls.CredentialSource;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import io.paxos.transport.netty.internal.wire.TlsFactory;
 import java.io.IOException;
@@ -119,9 +121,15 @@ public final class NettyClientEndpointBuilder {
      * @throws IllegalArgumentException if a file is missing or invalid, or the key belongs to no certificate
      */
     public NettyClientEndpointBuilder tls(Path certificateChain, Path privateKey) {
+        return tlsFrom(new CredentialFiles(certificateChain, privateKey, null));
+    }
+
+    /** Enables TLS with credentials that need not be files. */
+    @Internal
+    @SuppressWarnings("exports") // for the library's Spring support
+    public NettyClientEndpointBuilder tlsFrom(CredentialSource source) {
         try {
-            credentials = TlsCredentials.load(
-                    new CredentialFiles(certificateChain, privateKey, null), InstantSource.system());
+            credentials = TlsCredentials.load(source, InstantSource.system());
         } catch (IOException unusable) {
             throw new IllegalArgumentException("tls: " + unusable.getMessage(), unusable);
         }

@@ -278,13 +278,13 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         long timeoutMillis = Timeouts.millisOf(timeout);
         Outcome refusal = immediateRefusal(command);
         if (refusal != null) {
-            return CompletableFuture.completedFuture(refusal);
+            return CompletableFuture.completedFuture(loop.outcomes().count(refusal));
         }
         int release = settings.requiredRelease().applyAsInt(command);
         CallTarget log = targetOf(command, false);
         InFlightLimiter limiter = loop.limiter(log);
         if (!limiter.reserveCommand(command.length)) {
-            return CompletableFuture.completedFuture(TOO_MANY_COMMANDS);
+            return CompletableFuture.completedFuture(loop.outcomes().count(TOO_MANY_COMMANDS));
         }
         return enqueue(log, limiter, command, release, settings.nowMillis() + timeoutMillis);
     }
@@ -299,14 +299,14 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         long deadlineMillis = settings.nowMillis() + Timeouts.millisOf(timeout);
         Outcome refusal = immediateRefusal(command);
         if (refusal != null) {
-            return refusal;
+            return loop.outcomes().count(refusal);
         }
         loop.prepareToWait();
         int release = settings.requiredRelease().applyAsInt(command);
         CallTarget log = targetOf(command, false);
         InFlightLimiter limiter = loop.limiter(log);
         if (!limiter.reserveCommand(command.length, timeout.toNanos())) {
-            return TOO_MANY_COMMANDS;
+            return loop.outcomes().count(TOO_MANY_COMMANDS);
         }
         try {
             return enqueue(log, limiter, command, release, deadlineMillis).get();
@@ -397,7 +397,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
             String detail = "the client has too many requests in flight; ask again later";
             return CompletableFuture.completedFuture(new Outcome.Unknown(Optional.of(token), detail));
         }
-        CommandCompletion completion = loop.newCompletion(limiter, 0);
+        CommandCompletion completion = loop.newLookup(limiter);
         long deadlineMillis = settings.nowMillis() + timeoutMillis;
         var query = new OutcomeQuery(token.session(), token.boot(), token.sequence(), deadlineMillis, completion);
         // The token's session identifies its group, so any hash slot serves.
@@ -580,6 +580,14 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     @Override
     public Optional<NodeId> leader() {
         return loop.leader(target);
+    }
+
+    /**
+     * Returns totals for monitoring: {@code commands.done}, {@code commands.refused} and {@code commands.unknown}. They
+     * cover all groups, and omit transactions. No value decreases. Any thread may call this method.
+     */
+    public Map<String, Long> counterValues() {
+        return loop.outcomes().values();
     }
 
     /** Same as {@link #close(Duration)}, with a timeout of five seconds. */

@@ -53,6 +53,13 @@ final class ChangeMessages {
                                 : "; " + notComplete(history.current().version())));
     }
 
+    static Refused stillDeclared(NodeId node) {
+        return new Refused(
+                Reason.INVALID,
+                "the other voters list " + node + ", so an automatic join would add it again: first take it out of"
+                        + " their configured members, and restart them");
+    }
+
     static Open forgotten(MembershipEdits request, Membership current) {
         return new Open(
                 Reason.STALE_VERSION,

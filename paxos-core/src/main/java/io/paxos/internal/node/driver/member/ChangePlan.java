@@ -120,6 +120,13 @@ final class ChangePlan {
                 .toList();
     }
 
+    /** Returns the voters of the base that are removed or demoted. */
+    List<NodeId> leavingVoters() {
+        return baseVoters.keySet().stream()
+                .filter(node -> !voters.contains(node))
+                .toList();
+    }
+
     private boolean isNewVoter(NodeId node) {
         return replacedVoters.contains(node) || !baseVoters.containsKey(node);
     }

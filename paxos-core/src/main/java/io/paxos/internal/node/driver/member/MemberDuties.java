@@ -51,6 +51,7 @@ public final class MemberDuties {
 
     private final KnownMembers members;
     private final PendingChanges changes;
+    private final AutoJoin autoJoin;
     private final UncertainVoters uncertainVoters;
     private final RivalClusters rivals;
     private final MemberStates memberStates;
@@ -109,6 +110,7 @@ public final class MemberDuties {
         this.preference = new LeaderPreference(parts.self.node(), parts.options.preferredLeaders(), timing);
         this.futureVoters = new FutureVoters(memberStates, parts);
         this.changes = new PendingChanges(parts, members, futureVoters, timing);
+        this.autoJoin = new AutoJoin(parts, members, changes);
         this.applyLag = new ApplyLag(timing);
         this.service = new ServiceJudge(parts, rivals, settings, () -> removed, snapshots::floor);
         this.survey = new VoterSurvey(timing);
@@ -123,6 +125,10 @@ public final class MemberDuties {
 
     public PendingChanges changes() {
         return changes;
+    }
+
+    public AutoJoin autoJoin() {
+        return autoJoin;
     }
 
     public ReleaseAgreement agreement() {
@@ -142,6 +148,16 @@ public final class MemberDuties {
     }
 
     // ---- input ----------------------------------------------------------------------------------------------
+
+    /** Starts an operator's membership change. The completion receives one outcome. */
+    public void changeMembership(MembershipEdits request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
+        ChangeOutcome refusal = autoJoin.refusalOf(request);
+        if (refusal == null) {
+            changes.add(request, timeoutMillis, completion);
+        } else {
+            completion.accept(refusal);
+        }
+    }
 
     /** Handles a message about members. Returns false if the caller must still pass the message to the core. */
     public boolean take(MemberId from, Message message) {
@@ -195,6 +211,8 @@ public final class MemberDuties {
         } else if (notice instanceof Notice.Refused refused) {
             refusedBy = refused.by();
             refusingMembership = refused.membership();
+        } else if (notice instanceof Notice.FoundingBlocked blocked) {
+            autoJoin.onFoundingBlocked(blocked.reason());
         }
     }
 
@@ -245,6 +263,7 @@ public final class MemberDuties {
         members.publishPeers();
         members.pollConnections(clock.iterationMillis(), (isCrowded ? CROWDED_POLL_FACTOR : 1) * heartbeatMillis);
         members.announceAddress(parts.session);
+        autoJoin.endIteration(followsLog());
         changes.endIteration(removed);
         settings.endIteration(removed);
         if (clock.iterationMillis() >= comparisonMillis()) {

@@ -77,13 +77,18 @@ public final class PendingChanges {
         this.timing = timing;
     }
 
-    public void add(MembershipEdits request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
+    void add(MembershipEdits request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
         if (waiting.size() >= WAITING_MAX) {
             completion.accept(ChangeMessages.TOO_MANY);
             return;
         }
         waiting.add(new Waiting(request, parts.clock.iterationMillis(), timeoutMillis, completion));
         attemptAtMillis = Long.MIN_VALUE;
+    }
+
+    /** Stops pursuing a request, without completing it. A step that was already requested may still be chosen. */
+    void withdraw(MembershipEdits request) {
+        waiting.removeIf(each -> each.request.equals(request));
     }
 
     public void onDeferred(Message.ChangeAnswer answer) {

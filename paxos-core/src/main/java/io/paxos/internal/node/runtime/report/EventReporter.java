@@ -279,6 +279,8 @@ public final class EventReporter {
                     repaired.from());
         } else if (notice instanceof Notice.Refused refused) {
             logRefusal(refused);
+        } else if (notice instanceof Notice.FoundingBlocked blocked && claimRefusalLog()) {
+            LOG.warn("{}: cannot found a cluster: {}", node, blocked.reason());
         } else if (notice instanceof Notice.TransferFinished finished) {
             onTransferFinished(finished);
         }
@@ -327,9 +329,15 @@ public final class EventReporter {
         }
     }
 
+    private boolean claimRefusalLog() {
+        boolean isDue =
+                refusalLoggedMillis == Long.MIN_VALUE || nowMillis - refusalLoggedMillis >= REFUSED_REPEAT_MILLIS;
+        refusalLoggedMillis = isDue ? nowMillis : refusalLoggedMillis;
+        return isDue;
+    }
+
     private void logRefusal(Notice.Refused refused) {
-        if (refusalLoggedMillis == Long.MIN_VALUE || nowMillis - refusalLoggedMillis >= REFUSED_REPEAT_MILLIS) {
-            refusalLoggedMillis = nowMillis;
+        if (claimRefusalLog()) {
             if (refused.membership() != null) {
                 String mismatch = PlanMismatch.ofNewNode(
                         membershipReporter.self, refused.by().node(), refused.membership(), membershipReporter.command);

@@ -5,7 +5,9 @@ import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.member.MembersView;
 import io.paxos.internal.node.runtime.NodeComponents;
 import io.paxos.internal.node.runtime.request.CallbackExecutor;
+import io.paxos.internal.protocol.PlanMismatch;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.model.DurableState;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
@@ -36,7 +38,7 @@ public final class MembershipReporter {
     private final Logger advice;
 
     private final CallbackExecutor callbacks;
-    private final boolean joining;
+    private final StartMode mode;
     private final Transport transport;
     private long version;
     private boolean changeComplete;
@@ -50,7 +52,7 @@ public final class MembershipReporter {
         this.command = components.environment().operatorCommand();
         this.advice = command.isEmpty() ? NOPLogger.NOP_LOGGER : LOG;
         this.callbacks = callbacks;
-        this.joining = components.settings().joining();
+        this.mode = components.settings().startMode();
         this.transport = components.transport();
         MembershipHistory stored = recovered.history();
         this.version = stored == null ? 1 : stored.current().version();
@@ -62,7 +64,9 @@ public final class MembershipReporter {
         MembersView members = status.cluster().members();
         if (members != null) {
             checkChange(members.history(), status, nowMillis);
-        } else if (joining && claimReminderIfDue(nowMillis)) {
+        } else if (mode.isAutomatic()) {
+            remindOfAdmission(status.replica(), nowMillis);
+        } else if (mode.mayJoin() && claimReminderIfDue(nowMillis)) {
             String address = transport.advertisedAddress().orElse("HOST:PORT");
             String option = status.self().isWitness() ? " --witness" : "";
             advice.info("{}: waits to be added. Run `{} add {} {}` on a member", node, command, self, address + option);
@@ -79,6 +83,12 @@ public final class MembershipReporter {
         removed = nowRemoved;
     }
 
+    private void remindOfAdmission(ReplicaStatus replica, long nowMillis) {
+        if (replica.role() != ReplicaStatus.Role.FOUNDING && claimReminderIfDue(nowMillis)) {
+            LOG.info("{}: {}", node, PlanMismatch.awaitsAdmission(self));
+        }
+    }
+
     /**
      * Warns once if this node cannot vote because its data directory replaces a lost one. Does nothing until the node
      * has caught up, because a later membership may already give the new directory a vote.
@@ -86,6 +96,7 @@ public final class MembershipReporter {
     private void checkLostVote(DriverStatus status) {
         Membership current = status.cluster().membership();
         if (warnedAboutVote
+                || mode.isAutomatic()
                 || current == null
                 || !status.ready()
                 || !isOtherIncarnationVoter(current, status.self())

@@ -7,6 +7,7 @@ import io.paxos.internal.node.driver.RecordLog;
 import io.paxos.internal.node.driver.TurnedNode;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Message.DurableProgress;
 import io.paxos.model.Ballot;
@@ -33,6 +34,7 @@ public final class TrimLimits {
                 log.recover(self, 1),
                 new RestorePoint(knownChosen, 0, 0, null, false, 0),
                 FoundingPlan.of(history.current()),
+                StartMode.FOUND,
                 DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000),
                 new SubmissionLimiter(1, 1),
                 1,

@@ -32,6 +32,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +60,7 @@ public final class ClientLoop {
     final ThreadPoolExecutor resolver;
     final HandshakeExecutor handshakes;
     private final FutureCompleter completer;
+    private final OutcomeCounters outcomes = new OutcomeCounters();
     private final ClientTransactions transactions;
 
     // Shared with other threads.
@@ -143,7 +145,16 @@ public final class ClientLoop {
 
     /** Creates the callback for a command or outcome query, whose capacity the caller has reserved. */
     public CommandCompletion newCompletion(InFlightLimiter limiter, int bytes) {
-        return new CommandCompletion(limiter, completer, bytes);
+        return new CommandCompletion(limiter, completer, bytes, outcomes::count);
+    }
+
+    /** Like {@link #newCompletion}, for the lookup of a command that was already counted. */
+    public CommandCompletion newLookup(InFlightLimiter limiter) {
+        return new CommandCompletion(limiter, completer, 0, UnaryOperator.identity());
+    }
+
+    public OutcomeCounters outcomes() {
+        return outcomes;
     }
 
     /** Returns whether the client must refuse new requests, because callbacks block or results wait for them. */

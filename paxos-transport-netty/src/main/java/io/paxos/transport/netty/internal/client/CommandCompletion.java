@@ -7,6 +7,7 @@ import io.paxos.internal.node.client.CommandOutcome;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +18,12 @@ public final class CommandCompletion implements Consumer<CommandOutcome>, Runnab
     private final InFlightLimiter limiter;
     private final FutureCompleter completer;
     private final int bytes;
+    private final UnaryOperator<Outcome> counter;
     private final CompletableFuture<Outcome> future = new CompletableFuture<>();
     private @Nullable Outcome outcome;
 
-    CommandCompletion(InFlightLimiter limiter, FutureCompleter completer, int bytes) {
+    CommandCompletion(InFlightLimiter limiter, FutureCompleter completer, int bytes, UnaryOperator<Outcome> counter) {
+        this.counter = counter;
         this.limiter = limiter;
         this.completer = completer;
         this.bytes = bytes;
@@ -33,7 +36,7 @@ public final class CommandCompletion implements Consumer<CommandOutcome>, Runnab
     @Override
     public void accept(CommandOutcome result) {
         CommandOutcome kept = completer.mustDrop(result.resultBytes()) ? result.withoutResult() : result;
-        outcome = PublicOutcomes.of(kept, null);
+        outcome = counter.apply(PublicOutcomes.of(kept, null));
         limiter.releaseCommand(bytes);
         completer.add(this, kept.resultBytes());
     }

@@ -5,7 +5,6 @@ import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.tls.CertificateNames;
 import io.paxos.transport.netty.internal.tls.CertificateRules;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
-import java.nio.file.Path;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.EnumMap;
@@ -29,7 +28,7 @@ record EndpointRules(@Nullable String ownHost) implements CertificateRules {
 
     @Override
     public Map<Defect, String> defectsOf(TlsCredentials candidate, TlsCredentials current) {
-        Path file = candidate.files().certificate();
+        String file = candidate.source().certificateName();
         Map<Defect, String> defects = new EnumMap<>(Defect.class);
         try {
             if (!allowsServers(candidate.certificate())) {

@@ -56,7 +56,7 @@ public final class EndpointTls implements TlsFactory, EndpointStatus {
             LOG.warn(
                     "{}: the certificate in {} does not name {}, so clients must connect by another name",
                     owner,
-                    current.files().certificate(),
+                    current.source().certificateName(),
                     rules.ownHost());
         }
         reloads.scheduleWithFixedDelay(reloader::reload, reloadMillis, reloadMillis, TimeUnit.MILLISECONDS);

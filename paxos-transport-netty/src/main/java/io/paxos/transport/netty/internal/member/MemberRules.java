@@ -8,7 +8,7 @@ import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.tls.CaTrust;
 import io.paxos.transport.netty.internal.tls.CertificateNames;
 import io.paxos.transport.netty.internal.tls.CertificateRules;
-import io.paxos.transport.netty.internal.tls.CredentialFiles;
+import io.paxos.transport.netty.internal.tls.CredentialSource;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -26,14 +26,14 @@ public record MemberRules(
 
     @Override
     public Map<Defect, String> defectsOf(TlsCredentials candidate, TlsCredentials current) {
-        CredentialFiles files = candidate.files();
+        CredentialSource source = candidate.source();
         Map<Defect, String> defects = new EnumMap<>(Defect.class);
         try {
             CertificateNames names = CertificateNames.of(candidate.certificate());
             if (!mayNameThisNode(names)) {
                 defects.put(
                         Defect.NAME,
-                        files.certificate() + " names " + names.describe(cluster) + ", not "
+                        source.certificateName() + " names " + names.describe(cluster) + ", not "
                                 + CertificateNames.uriOf(cluster, node));
             }
             X509Certificate[] chain = candidate.chain().toArray(X509Certificate[]::new);
@@ -42,7 +42,8 @@ public record MemberRules(
         } catch (CertificateException invalid) {
             defects.put(
                     Defect.CA_OR_USAGE,
-                    files.certificate() + ", checked against " + files.trustedCas() + ": " + FailureText.of(invalid));
+                    source.certificateName() + ", checked against " + source.casName() + ": "
+                            + FailureText.of(invalid));
         }
         return defects;
     }

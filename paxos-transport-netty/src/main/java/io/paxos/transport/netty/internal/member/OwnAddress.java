@@ -20,6 +20,31 @@ public record OwnAddress(Address configured, Collection<Address> others) {
 
     /** Returns the address to bind. Blocks during the name lookup. */
     public Address select() {
+        Address named = isOwn(configured.host()) ? configured : shortNameIfOwn();
+        return new OwnAddress(named, others).avoidLoopback();
+    }
+
+    /**
+     * For some time, DNS lacks the name of a new pod, such as {@code shop-0.shop}, or has its previous address. But the
+     * pod's hosts file has {@code shop-0} from the beginning.
+     */
+    private Address shortNameIfOwn() {
+        String shortName = configured.host().replaceFirst("\\..*", "");
+        boolean isName = NetUtil.createByteArrayFromIpAddressString(configured.host()) == null;
+        return isName && !shortName.isEmpty() && isOwn(shortName)
+                ? new Address(shortName, configured.port())
+                : configured;
+    }
+
+    private static boolean isOwn(String host) {
+        try {
+            return Stream.of(InetAddress.getAllByName(host)).anyMatch(Address::isLocal);
+        } catch (UnknownHostException unknown) {
+            return false;
+        }
+    }
+
+    private Address avoidLoopback() {
         if (!isMeantForOtherMachines() || others.stream().anyMatch(this::seemsLocal)) {
             return configured;
         }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.member;
 
-import io.paxos.transport.netty.TlsFiles;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.time.InstantSource;
@@ -13,11 +12,10 @@ import java.time.InstantSource;
  * @param reloadMillis time between two reads of the files
  * @param clock source of the date for validity checks
  */
-public record TlsSettings(
-        TlsMode mode, TlsFiles files, TlsCredentials credentials, int reloadMillis, InstantSource clock) {
+public record TlsSettings(TlsMode mode, TlsCredentials credentials, int reloadMillis, InstantSource clock) {
 
     @Override
     public String toString() {
-        return "TLS " + mode + " with " + files + ", reloaded every " + reloadMillis + " ms";
+        return "TLS " + mode + " with " + credentials.source() + ", reloaded every " + reloadMillis + " ms";
     }
 }

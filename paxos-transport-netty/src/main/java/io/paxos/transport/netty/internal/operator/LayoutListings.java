@@ -6,9 +6,9 @@ import static io.paxos.transport.netty.internal.operator.MemberListing.yesOrNo;
 
 import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
+import io.paxos.internal.base.LibraryVersion;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.report.LayoutReport;
-import io.paxos.transport.netty.internal.report.LibraryVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

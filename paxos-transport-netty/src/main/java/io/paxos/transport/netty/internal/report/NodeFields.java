@@ -11,6 +11,7 @@ import io.paxos.NodeCounts;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.SnapshotProgress;
+import io.paxos.internal.base.LibraryVersion;
 import io.paxos.model.NodeId;
 import io.paxos.transport.RestartHazard;
 import io.paxos.transport.Transport;

@@ -5,7 +5,6 @@ import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.tls.CertificateRules.Defect;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,7 +38,7 @@ public final class CertificateReloader {
     private final String state;
     private final CertificateRules rules;
     private final InstantSource clock;
-    private final CredentialFiles files;
+    private final CredentialSource source;
     private volatile TlsCredentials current;
     private volatile List<String> problems = List.of();
     private volatile String lastRejection = "";
@@ -58,7 +57,7 @@ public final class CertificateReloader {
         this.state = state;
         this.rules = rules;
         this.clock = clock;
-        this.files = initial.files();
+        this.source = initial.source();
         this.current = initial;
     }
 
@@ -78,8 +77,8 @@ public final class CertificateReloader {
 
     /** Logs the validity and the defects of the current credentials. */
     public void report() {
-        String cas = files.trustedCas() == null ? "" : ", and " + files.trustedCas();
-        LOG.info("{}: {}; loaded {}, valid until {}{}", owner, state, files.certificate(), current.expiry(), cas);
+        String cas = source.casName() == null ? "" : ", and " + source.casName();
+        LOG.info("{}: {}; loaded {}, valid until {}{}", owner, state, source.certificateName(), current.expiry(), cas);
         defectsOf(current).values().forEach(defect -> LOG.warn("{}: peers may refuse this node: {}", owner, defect));
         warnOfExpiry();
         updateProblems();
@@ -88,7 +87,7 @@ public final class CertificateReloader {
     /** Reads the files. If they changed and are usable, new connections use them. */
     public void reload() {
         try {
-            TlsCredentials loaded = TlsCredentials.load(files, clock);
+            TlsCredentials loaded = TlsCredentials.load(source, clock);
             if (!loaded.hasSameContent(current)) {
                 requireNoNewDefect(loaded);
                 current = loaded;
@@ -99,7 +98,7 @@ public final class CertificateReloader {
         } catch (IOException unusable) {
             warnOfRejection(String.valueOf(unusable.getMessage()));
         } catch (RuntimeException | OutOfMemoryError unexpected) { // an uncaught failure would end all later reloads
-            warnOfRejection(files + " cannot be used: " + unexpected);
+            warnOfRejection(source + " cannot be used: " + unexpected);
         }
         warnOfExpiry();
         updateProblems();
@@ -123,12 +122,12 @@ public final class CertificateReloader {
         try {
             credentials.trust().checkDates(credentials.certificate());
         } catch (CertificateException invalid) {
-            return Map.of(Defect.DATES, files.certificate() + ": " + FailureText.of(invalid));
+            return Map.of(Defect.DATES, source.certificateName() + ": " + FailureText.of(invalid));
         }
         if (isExpired(credentials) && !credentials.expiresWithTrustAnchor()) {
             return Map.of(
                     Defect.DATES,
-                    files.certificate() + ": the certificate " + holderOf(credentials) + "expired at "
+                    source.certificateName() + ": the certificate " + holderOf(credentials) + "expired at "
                             + credentials.expiry());
         }
         return rules.defectsOf(credentials, current);
@@ -180,10 +179,9 @@ public final class CertificateReloader {
                     ? "expires at " + current.expiry()
                     : "expires in " + timeLeft.toDays() + " days";
         }
-        Path second = current.expiresWithTrustAnchor() && files.trustedCas() != null
-                ? files.trustedCas()
-                : files.privateKey();
-        return holderOf(current) + when + "; replace " + files.certificate() + " and " + second;
+        String second =
+                current.expiresWithTrustAnchor() && source.casName() != null ? source.casName() : source.keyName();
+        return holderOf(current) + when + "; replace " + source.certificateName() + " and " + second;
     }
 
     private static String holderOf(TlsCredentials credentials) {

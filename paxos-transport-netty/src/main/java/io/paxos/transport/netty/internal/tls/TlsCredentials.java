@@ -5,7 +5,6 @@ import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -26,7 +25,7 @@ import javax.net.ssl.TrustManager;
  * @param firstToExpire the port's certificate, or a CA above it that expires earlier
  */
 public record TlsCredentials(
-        CredentialFiles files,
+        CredentialSource source,
         List<X509Certificate> chain,
         List<X509Certificate> cas,
         X509Certificate firstToExpire,
@@ -34,24 +33,23 @@ public record TlsCredentials(
         SSLContext context) {
 
     /**
-     * Reads the files, and finds the certificate that belongs to the key.
+     * Reads the source, and finds the certificate that belongs to the key.
      *
      * @throws IOException with a message that names the file and the reason
      */
-    public static TlsCredentials load(CredentialFiles files, InstantSource clock) throws IOException {
-        List<X509Certificate> certificates = PemFile.read(files.certificate()).certificates();
-        PrivateKey key = PemFile.read(files.privateKey()).privateKey();
-        Path caFile = files.trustedCas();
-        List<X509Certificate> cas =
-                caFile == null ? List.of() : PemFile.read(caFile).certificates();
-        String fileNames = files.certificate() + " and " + files.privateKey();
+    public static TlsCredentials load(CredentialSource source, InstantSource clock) throws IOException {
+        CredentialSource.Content content = source.read();
+        List<X509Certificate> certificates = content.certificates();
+        PrivateKey key = content.key();
+        List<X509Certificate> cas = content.cas();
+        String fileNames = source.certificateName() + " and " + source.keyName();
         try {
             List<X509Certificate> own = PrivateKeys.certificatesOf(key, certificates);
             checkIo(!own.isEmpty(), fileNames + " do not belong together");
             List<X509Certificate> chain = CertificateChains.build(own, certificates, clock.instant());
             CaTrust trust = new CaTrust(cas, clock);
             X509Certificate firstToExpire = CertificateChains.firstToExpire(chain, cas);
-            return new TlsCredentials(files, chain, cas, firstToExpire, trust, newContext(key, chain, trust));
+            return new TlsCredentials(source, chain, cas, firstToExpire, trust, newContext(key, chain, trust));
         } catch (GeneralSecurityException | RuntimeException unusable) { // a damaged key can fail in the arithmetic
             throw new IOException(fileNames + " cannot be used: " + FailureText.of(unusable), unusable);
         }

@@ -53,6 +53,7 @@ class FramePriorityTest {
                         Message.ComparisonAnswer.class,
                         Message.LimitedState.class,
                         Message.Settings.class,
+                        Message.Declaration.class,
                         Message.FoundingOffer.class,
                         Message.FoundingAdopted.class,
                         Message.FoundingActivation.class,

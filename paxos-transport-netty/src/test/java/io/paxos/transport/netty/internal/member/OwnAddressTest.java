@@ -33,6 +33,12 @@ class OwnAddressTest {
     }
 
     @Test
+    void aNameThatDnsLacksFallsBackToItsShortFormOnlyIfThatIsThisMachine() {
+        assertEquals(new Address("localhost", 7101), of("localhost.invalid").select());
+        assertEquals(new Address("203.0.113.9", 7101), of("203.0.113.9").select());
+    }
+
+    @Test
     void aNameWithASecondAddressListensThereIfItBelongsToThisMachine() throws IOException {
         InetAddress second = InetAddress.getByAddress(new byte[] {(byte) 203, 0, 113, 9});
         OwnAddress own = of("db1", "db2");

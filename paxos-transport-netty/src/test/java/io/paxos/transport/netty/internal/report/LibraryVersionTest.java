@@ -3,6 +3,7 @@ package io.paxos.transport.netty.internal.report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.base.LibraryVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

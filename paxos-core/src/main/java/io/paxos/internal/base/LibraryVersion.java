@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.internal.report;
+package io.paxos.internal.base;
 
-/** The version of this library, as the admin port reports it. */
+/** The version of this library, as the admin port and the spans report it. */
 public final class LibraryVersion {
 
     /**

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.member;
+
+import io.paxos.internal.base.health.Problem;
+import io.paxos.internal.base.health.ProblemCode;
+import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.member.Declarations.Declared;
+import io.paxos.internal.protocol.StartMode;
+import io.paxos.internal.protocol.Timing;
+import io.paxos.message.Frame;
+import io.paxos.message.Message.Declaration;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives declared nodes their votes without an operator. Each node with {@link StartMode#isAutomatic} regularly sends
+ * its {@link Declaration} to all others. Each derives an {@link AutoJoinPlan} for its health, and the leader requests
+ * the plan's change as an operator would. Safety rests on that membership change, and never on a declaration.
+ *
+ * <p>The leader withdraws its request when the plan changes. Suppose that C's new directory needs minutes to catch up,
+ * and the old one returns meanwhile. The old one then keeps its vote.
+ *
+ * <p>Any thread may call {@link #problems}. Only the driver's thread calls the others.
+ */
+public final class AutoJoin {
+    /** A request ends after this many maximum election timeouts, so that the health can show its obstacle. */
+    private static final int REQUEST_TIMEOUTS = 8;
+
+    private final DriverParts parts;
+    private final KnownMembers members;
+    private final PendingChanges changes;
+    private final Timing timing;
+    private final Declarations declarations;
+
+    /** The voters that this node declares. Empty without automatic joins. */
+    private List<NodeId> declared = List.of();
+
+    private long dueMillis = Long.MIN_VALUE;
+    private List<MemberId> admitting = List.of();
+    private @Nullable MembershipEdits openRequest;
+    private @Nullable Problem obstacle;
+    private long obstacleEndMillis;
+    private volatile List<Problem> problems = List.of();
+
+    AutoJoin(DriverParts parts, KnownMembers members, PendingChanges changes) {
+        this.parts = parts;
+        this.members = members;
+        this.changes = changes;
+        this.timing = parts.options.timing();
+        this.declarations = new Declarations(timing);
+    }
+
+    /** Turns automatic joins on. Call it before the first iteration. */
+    public void declare(List<NodeId> voters) {
+        declared = voters;
+    }
+
+    /** Returns the reasons for the health. */
+    public List<Problem> problems() {
+        return problems;
+    }
+
+    /** Inspects each frame that the filter has admitted. */
+    public void onFrame(Frame frame) {
+        if (declared.isEmpty()) {
+            return;
+        }
+        declarations.onFrame(frame.sender(), parts.clock.coreMillis());
+        if (frame.message() instanceof Declaration declaration) {
+            declarations.add(frame.sender(), declaration, parts.clock.coreMillis());
+        }
+    }
+
+    void onFoundingBlocked(String reason) {
+        showObstacle(ProblemCode.CONFIGURATION.problem("cannot found a cluster: " + reason));
+    }
+
+    private void showObstacle(Problem problem) {
+        obstacle = problem;
+        obstacleEndMillis = parts.clock.coreMillis() + 2 * requestMillis();
+    }
+
+    private long requestMillis() {
+        return REQUEST_TIMEOUTS * timing.electionTimeoutMaxMillis();
+    }
+
+    /** @param followsLog whether this node's membership is current */
+    void endIteration(boolean followsLog) {
+        long nowMillis = parts.clock.coreMillis();
+        if (declared.isEmpty() || nowMillis < dueMillis) {
+            return;
+        }
+        dueMillis = nowMillis + timing.electionTimeoutMinMillis();
+        sendDeclaration(nowMillis);
+        List<Problem> found = new ArrayList<>();
+        boolean leads = parts.leaderMonitor.isSelfElected();
+        AutoJoinPlan plan = leads || followsLog
+                ? new AutoJoinPlan(members.history().current(), declared, declarations, parts.ports::isReachable)
+                : null;
+        follow(leads ? plan : null);
+        if (plan != null) {
+            found.addAll(plan.problems());
+        }
+        if (obstacle != null && nowMillis < obstacleEndMillis && (!admitting.isEmpty() || members.table() == null)) {
+            found.add(obstacle);
+        }
+        problems = List.copyOf(found);
+    }
+
+    private void sendDeclaration(long nowMillis) {
+        List<MemberId> voters = members.table() == null
+                ? List.of()
+                : members.history().current().voters();
+        declarations.onFrame(parts.self, nowMillis);
+        declarations.advance(voters, nowMillis);
+        boolean hasVoted = !parts.replica.status().promised().isNone();
+        var own = new Declaration(declared, declarations.heardVoters(), hasVoted);
+        declarations.add(parts.self, own, nowMillis);
+        Set<NodeId> receivers = new TreeSet<>(declared);
+        receivers.addAll(members.others());
+        receivers.remove(parts.self.node());
+        receivers.stream().filter(parts.ports::isReachable).forEach(node -> parts.outbox.send(node, own));
+    }
+
+    /** @param plan null if this node does not lead */
+    private void follow(@Nullable AutoJoinPlan plan) {
+        List<MemberId> wanted = plan == null ? List.of() : plan.admitted();
+        if (!wanted.equals(admitting)) {
+            admitting = wanted;
+            obstacle = null;
+            if (openRequest != null) {
+                changes.withdraw(openRequest);
+                openRequest = null;
+            }
+            if (!wanted.isEmpty()) {
+                parts.ports.peers().onAdmitting(wanted);
+            }
+        }
+        if (plan != null && !wanted.isEmpty() && openRequest == null) {
+            MembershipEdits request = plan.change();
+            openRequest = request;
+            changes.add(request, requestMillis(), this::onOutcome);
+        }
+    }
+
+    private void onOutcome(ChangeOutcome outcome) {
+        openRequest = null;
+        if (outcome instanceof ChangeOutcome.Open open) {
+            showObstacle(ProblemCode.CHANGE_PENDING.problem("the automatic join waits: " + open.detail()));
+        } else if (outcome instanceof ChangeOutcome.Refused refused) {
+            showObstacle(ProblemCode.CONFIGURATION.problem("the automatic join is refused: " + refused.detail()));
+        }
+    }
+
+    /** Refuses an operator's request that takes the vote from a node which would then be admitted again. */
+    ChangeOutcome.@Nullable Refused refusalOf(MembershipEdits request) {
+        if (declared.isEmpty() || request.force() || members.table() == null) {
+            return null;
+        }
+        Membership current = members.history().current();
+        List<NodeId> leaving = request.baseVersion() == current.version() ? leavingVoters(request, current) : List.of();
+        List<Declared> staying = current.voters().stream()
+                .filter(voter -> !leaving.contains(voter.node()))
+                .map(declarations::latestOf)
+                .filter(Objects::nonNull)
+                .toList();
+        return leaving.stream()
+                .filter(node -> staying.isEmpty()
+                        ? declared.contains(node)
+                        : staying.stream().allMatch(by -> by.lists(node)))
+                .findFirst()
+                .map(ChangeMessages::stillDeclared)
+                .orElse(null);
+    }
+
+    private static List<NodeId> leavingVoters(MembershipEdits request, Membership current) {
+        try {
+            return new ChangePlan(request, current).leavingVoters();
+        } catch (IllegalArgumentException invalid) {
+            return List.of(); // PendingChanges explains the mistake.
+        }
+    }
+}

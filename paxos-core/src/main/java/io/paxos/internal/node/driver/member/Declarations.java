@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.member;
+
+import io.paxos.internal.protocol.Timing;
+import io.paxos.message.Message.Declaration;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last {@link Declaration} of each process, and the time since each voter's last frame. Two processes can run under
+ * one node id, so the key is the data directory. All times exclude the pauses of this process.
+ */
+final class Declarations {
+    /** A declaration shows a running process for this many maximum election timeouts. */
+    private static final int RECENT_TIMEOUTS = 2;
+
+    /** A voter counts as silent after this many maximum election timeouts without a frame. */
+    private static final int SILENT_TIMEOUTS = 4;
+
+    /** Maximum number of remembered processes. Each restart without a volume brings another directory. */
+    private static final int PROCESSES_MAX = 256;
+
+    record Declared(MemberId sender, Declaration declaration, long atMillis) {
+        boolean lists(NodeId node) {
+            return declaration.voters().contains(node);
+        }
+    }
+
+    private final long timeoutMillis;
+    private final Map<MemberId, Declared> byProcess = new TreeMap<>();
+    private final Map<MemberId, Long> lastFrameMillisByVoter = new TreeMap<>();
+    private long nowMillis;
+
+    Declarations(Timing timing) {
+        this.timeoutMillis = timing.electionTimeoutMaxMillis();
+    }
+
+    void onFrame(MemberId sender, long atMillis) {
+        lastFrameMillisByVoter.replace(sender, atMillis);
+    }
+
+    void add(MemberId sender, Declaration declaration, long atMillis) {
+        if (byProcess.size() < PROCESSES_MAX || byProcess.containsKey(sender)) {
+            byProcess.put(sender, new Declared(sender, declaration, atMillis));
+        }
+    }
+
+    /** Sets the time of the following queries. A voter's silence begins when this method first sees that voter. */
+    void advance(List<MemberId> voters, long millis) {
+        nowMillis = millis;
+        lastFrameMillisByVoter.keySet().retainAll(voters);
+        voters.forEach(voter -> lastFrameMillisByVoter.putIfAbsent(voter, millis));
+        byProcess.values().removeIf(each -> !isRecent(each) && !voters.contains(each.sender));
+    }
+
+    private boolean isRecent(Declared declared) {
+        return nowMillis - declared.atMillis <= RECENT_TIMEOUTS * timeoutMillis;
+    }
+
+    /** Returns the voters whose directories have not been silent. */
+    List<NodeId> heardVoters() {
+        return lastFrameMillisByVoter.entrySet().stream()
+                .filter(voter -> nowMillis - voter.getValue() < SILENT_TIMEOUTS * timeoutMillis)
+                .map(voter -> voter.getKey().node())
+                .toList();
+    }
+
+    /** Returns whether a running voter has reported recent frames from the voting directory of this node. */
+    boolean isHeardByAVoter(NodeId node) {
+        return lastFrameMillisByVoter.keySet().stream()
+                .map(this::recentOf)
+                .anyMatch(each -> each != null && each.declaration.heardVoters().contains(node));
+    }
+
+    /** Returns the declaration of this directory if its process runs, and otherwise null. */
+    @Nullable
+    Declared recentOf(MemberId directory) {
+        Declared declared = byProcess.get(directory);
+        return declared != null && isRecent(declared) ? declared : null;
+    }
+
+    /** Returns the declarations of the processes that run under this id, in the order of their directories. */
+    List<Declared> runningAs(NodeId node) {
+        return byProcess.values().stream()
+                .filter(each -> each.sender.node().equals(node) && isRecent(each))
+                .toList();
+    }
+
+    /** Returns the voter's declaration. For a silent voter, prefers that of a successor to the last one. */
+    @Nullable
+    Declared latestOf(MemberId voter) {
+        List<Declared> running = runningAs(voter.node());
+        return recentOf(voter) != null || running.isEmpty() ? byProcess.get(voter) : running.get(0);
+    }
+}

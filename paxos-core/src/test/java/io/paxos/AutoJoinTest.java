@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos;
+
+import static io.paxos.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.testing.TestCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Automatic joins on real nodes, through the public API. {@code AutoJoinSimulationTest} searches the schedules. */
+@Tag("slow")
+class AutoJoinTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final TestCluster<RecordingMachine> cluster = TestCluster.builder(RecordingMachine::new)
+            .voters(3)
+            .configure(node -> node.formatIfEmpty(false).join(false).autoJoin(true))
+            .build();
+
+    @TempDir
+    Path home;
+
+    @AfterEach
+    void closeCluster() {
+        cluster.close();
+    }
+
+    private static void write(PaxosNode node, String command) {
+        node.submitAndWait(command.getBytes(UTF_8), TIMEOUT);
+    }
+
+    private PaxosNode startEmpty(int number, String voters) {
+        return cluster.start(number, node -> node.voters(voters.split(",", -1)).directory(home.resolve("n" + number)));
+    }
+
+    private void restartAll(String voters) {
+        for (int number = 1; number <= 3; number++) {
+            cluster.stop(cluster.node(number));
+            cluster.start(number, node -> node.voters(voters.split(",", -1))).awaitReady(TIMEOUT);
+        }
+    }
+
+    private static void awaitReason(PaxosNode node, String text) {
+        eventually(text, () -> node.health().reasons().toString().contains(text));
+    }
+
+    private static boolean votes(PaxosNode node) {
+        return List.of(NodeStatus.Role.FOLLOWER, NodeStatus.Role.LEADING)
+                .contains(node.status().role());
+    }
+
+    @Test
+    void aNodeOnANewDirectoryGetsItsVoteWithoutACommand() {
+        write(cluster.startAll().leader(), "a");
+        cluster.kill(cluster.node(3));
+        PaxosNode replacement = startEmpty(3, "n1,n2,n3");
+
+        eventually("the vote", () -> votes(replacement));
+        cluster.stop(cluster.node(1));
+        write(cluster.leader(), "b");
+        eventually("both commands", () -> cluster.machine(replacement).applied().equals(List.of("a", "b")));
+    }
+
+    @Test
+    void anEmptyMajorityFoundsNothingWhileAListedNodeIsSilent() {
+        write(cluster.startAll().leader(), "a");
+        cluster.nodes().forEach(cluster::stop);
+        startEmpty(2, "n1,n2,n3");
+        PaxosNode empty = startEmpty(3, "n1,n2,n3");
+
+        awaitReason(empty, "waits for [n1]");
+        assertThrows(PaxosException.class, () -> empty.awaitReady(Duration.ofSeconds(1)));
+    }
+
+    @Test
+    void joinForbidsANewCluster() {
+        IntStream.rangeClosed(1, 3).forEach(number -> cluster.start(number, node -> node.join(true)));
+
+        assertThrows(PaxosException.class, () -> cluster.node(1).awaitReady(Duration.ofSeconds(1)));
+        cluster.nodes().forEach(node -> assertFalse(votes(node)));
+    }
+
+    @Test
+    void aNewNodeJoinsOnceAllVotersListItAndLeavesOnceNoneDoes() {
+        cluster.startAll();
+        PaxosNode fourth = startEmpty(4, "n1,n2,n3,n4");
+        assertThrows(PaxosException.class, () -> fourth.awaitReady(Duration.ofSeconds(1)));
+
+        restartAll("n1,n2,n3,n4");
+        eventually("the vote", () -> votes(fourth));
+        eventually("the refusal", () -> remove(fourth).toString().contains("the other voters list n4"));
+
+        restartAll("n1,n2,n3");
+        eventually("the removal", () -> remove(fourth) instanceof MembershipOutcome.Done);
+    }
+
+    private MembershipOutcome remove(PaxosNode node) {
+        PaxosNode leader = cluster.leader();
+        var change = MembershipChange.from(leader.status().membership()).remove(node.node());
+        return cluster.node(1).changeMembership(change, TIMEOUT).join();
+    }
+
+    /** The copy has the incarnation of a founding voter, but none of its promises. */
+    @Test
+    void aCopyFromBeforeTheFirstStartNeverVotes() throws Exception {
+        cluster.stop(cluster.start(3));
+        Path copy = Files.createDirectory(home.resolve("n3"));
+        try (Stream<Path> files = Files.list(cluster.directory(3))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+        write(cluster.startAll().leader(), "a");
+        cluster.stop(cluster.node(3));
+        PaxosNode stale = startEmpty(3, "n1,n2,n3");
+
+        eventually("the end", () -> !stale.health().isLive());
+        assertTrue(stale.awaitEnd().failed());
+        assertTrue(stale.needsOperator());
+    }
+}
