@@ -188,6 +188,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- It also runs the page's tests, with a slice and a mock. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-webmvc-test</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mockito</groupId>
+      <artifactId>mockito-core</artifactId>
+      <version>${mockito.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The benchmarks in src/jmh/java compile with the tests. The script "benchmark" runs them. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>

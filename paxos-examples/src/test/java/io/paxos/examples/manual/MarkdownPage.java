@@ -15,10 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A Markdown file, parsed as far as the tests of the manual need it. */
-record MarkdownPage(Path file, String text) {
+public record MarkdownPage(Path file, String text) {
     static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
 
-    static MarkdownPage read(String pathInRepository) {
+    public static MarkdownPage read(String pathInRepository) {
         return read(REPOSITORY.resolve(pathInRepository));
     }
 
@@ -51,7 +51,7 @@ record MarkdownPage(Path file, String text) {
     }
 
     /** Returns the first group of every match. */
-    static List<String> findAll(String regex, String text) {
+    public static List<String> findAll(String regex, String text) {
         return Pattern.compile(regex)
                 .matcher(text)
                 .results()
@@ -64,7 +64,7 @@ record MarkdownPage(Path file, String text) {
     }
 
     /** Returns the part from a second-level heading to the next one. */
-    MarkdownPage section(String title) {
+    public MarkdownPage section(String title) {
         return new MarkdownPage(
                 file, findAll("(?ms)^## " + title + "$(.*?)(?=^## |\\z)", text).get(0));
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.kv.Tools;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.HttpAnswer;
 import java.io.BufferedReader;
@@ -38,15 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class SpringBootPageIT {
 
-    private static final MarkdownPage PAGE = MarkdownPage.read("docs/one-log/spring-boot.md");
-    private static final String CLASS_PATH = String.join(
-            File.pathSeparator,
-            SnippetCompiler.CLASS_PATH,
-            SnippetCompiler.classPath(
-                    "(?!.*(redis|spring-data|spring-boot-(data|netty))).*/(spring|tomcat|jackson|jakarta|"
-                            + "jspecify|commons-logging|micrometer-(observation|commons|core|jakarta)|"
-                            + "HdrHistogram|logback|junit-jupiter-api|apiguardian|opentest4j)[^/]*\\.jar"));
-
     /** With the profile {@code early-failure}, a bean submits a command that throws, while Spring is still starting. */
     private static final String EARLY_FAILURE = """
             package shop;
@@ -63,6 +55,26 @@ class SpringBootPageIT {
             }
             """;
 
+    /** Runs the page's Spring tests in one JVM. Spring's own extension needs a newer JUnit than this project has. */
+    private static final String SPRING_TESTS = """
+            package shop;
+
+            import org.springframework.test.context.TestContextManager;
+
+            public class SpringTests {
+                public static void main(String[] args) throws Exception {
+                    prepare(new ShopTest()).aChangeIsVisible();
+                    prepare(new WebTest()).theReplyIsJson();
+                    System.exit(0);
+                }
+
+                static <T> T prepare(T test) throws Exception {
+                    new TestContextManager(test.getClass()).prepareTestInstance(test);
+                    return test;
+                }
+            }
+            """;
+
     @TempDir
     static Path project;
 
@@ -75,12 +87,9 @@ class SpringBootPageIT {
 
     @BeforeAll
     static void compile() throws IOException {
-        List<String> sources = new ArrayList<>(PAGE.codeBlocks("java"));
-        sources.add(EARLY_FAILURE);
-        SnippetCompiler.compile(sources, CLASS_PATH, project);
-        Files.writeString(
-                project.resolve("application.properties"),
-                PAGE.codeBlocks("properties").get(0));
+        List<String> sources = new ArrayList<>(ShopProject.sources());
+        sources.addAll(List.of(EARLY_FAILURE, SPRING_TESTS));
+        ShopProject.compile(sources, project);
     }
 
     @AfterEach
@@ -94,7 +103,8 @@ class SpringBootPageIT {
     void thePageNamesOnlyExistingProperties() {
         String metadata = MarkdownPage.contentOf(MarkdownPage.REPOSITORY.resolve(
                 "paxos-transport-netty/src/main/resources/META-INF/spring-configuration-metadata.json"));
-        List<String> names = MarkdownPage.findAll("(?<!io\\.)(paxos\\.[a-z-]+)", PAGE.text());
+        List<String> names = MarkdownPage.findAll(
+                "(?<!io\\.)(paxos\\.(?!client\\.commands)[a-z-]+(?:\\.[a-z-]+)?)", ShopProject.PAGE.text());
 
         assertFalse(names.isEmpty());
         assertEquals(
@@ -102,6 +112,14 @@ class SpringBootPageIT {
                 names.stream()
                         .filter(name -> !metadata.contains('"' + name + '"'))
                         .toList());
+    }
+
+    @Test
+    void theSpringTestsPass() {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String classPath = project + File.pathSeparator + ShopProject.CLASS_PATH;
+
+        Tools.must(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, "shop.SpringTests");
     }
 
     @Test
@@ -131,9 +149,7 @@ class SpringBootPageIT {
         Process shop = start(
                 1,
                 web,
-                "--paxos.voters=n1",
                 "--paxos.peers=n1=127.0.0.1:" + Ports.free(),
-                "--paxos.format=true",
                 "--paxos.admin-port=" + admin,
                 "--management.endpoints.web.exposure.include=health,metrics",
                 "--management.endpoint.health.show-details=always");
@@ -186,9 +202,7 @@ class SpringBootPageIT {
                 1,
                 Ports.free(),
                 "--spring.main.web-application-type=none",
-                "--paxos.voters=n1",
                 "--paxos.peers=n1=127.0.0.1:" + Ports.free(),
-                "--paxos.format=true",
                 "--paxos.admin-port=" + admin);
         eventually("the node is ready", () -> HttpAnswer.get(admin, "/ready").code() == 200);
         assertFalse(shop.waitFor(2, TimeUnit.SECONDS), () -> logOf(1));
@@ -206,9 +220,7 @@ class SpringBootPageIT {
                 1,
                 Ports.free(),
                 "--spring.profiles.active=early-failure",
-                "--paxos.voters=n1",
-                "--paxos.peers=n1=127.0.0.1:" + Ports.free(),
-                "--paxos.format=true");
+                "--paxos.peers=n1=127.0.0.1:" + Ports.free());
 
         assertTrue(shop.waitFor(1, TimeUnit.MINUTES), () -> logOf(1));
         assertEquals(4, shop.exitValue(), () -> logOf(1));
@@ -221,7 +233,7 @@ class SpringBootPageIT {
         String peers = "--paxos.peers=n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"
                 .formatted(Ports.free(), Ports.free(), Ports.free());
         for (int node = 1; node <= 3; node++) {
-            start(node, web[node], peers, "--paxos.format=true");
+            start(node, web[node], peers);
         }
         for (int node = 1; node <= 3; node++) {
             awaitReady(node, web[node]);
@@ -245,7 +257,7 @@ class SpringBootPageIT {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-cp",
-                project + File.pathSeparator + CLASS_PATH,
+                project + File.pathSeparator + ShopProject.CLASS_PATH,
                 "shop.Shop",
                 "--paxos.node=n" + node,
                 "--logging.level.root=INFO", // The logging setup of the examples would hide the start.

@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.spring;
 
+import io.paxos.NodeEnd;
 import io.paxos.PaxosServer;
+import io.paxos.internal.facade.StartFailures;
 import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an application without a web server running, and reports a failure of its node or host. The watch begins
- * before Spring creates the next bean, because the node can fail while such a bean waits for it.
+ * with the node's start, because the node can fail while the creation of a bean waits for it.
  *
  * @param onFailure gets the exit code for the service manager
  */
 record EndWatcher(PaxosServer server, IntConsumer onFailure) {
+    private static final Logger LOG = LoggerFactory.getLogger(EndWatcher.class);
 
     void start() {
         var thread = new Thread(this::awaitEnd, "paxos-end");
@@ -20,8 +25,13 @@ record EndWatcher(PaxosServer server, IntConsumer onFailure) {
 
     void awaitEnd() {
         try {
-            if (server.awaitEnd().failed()) {
-                onFailure.accept(server.needsOperator() ? 4 : 1);
+            NodeEnd end = server.awaitEnd();
+            if (end.failed()) {
+                LOG.error(
+                        "{}: the application has lost its node: {}",
+                        server.node(),
+                        PropertyWording.translate(end.reason()));
+                onFailure.accept(server.needsOperator() ? StartFailures.EXIT_CODE : 1);
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

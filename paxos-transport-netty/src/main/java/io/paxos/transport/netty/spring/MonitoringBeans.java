@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.spring;
 
+import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
@@ -11,6 +12,10 @@ import io.paxos.internal.facade.ApiAccess;
 import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.opentelemetry.PaxosTracing;
 import io.paxos.transport.netty.internal.report.ServerHealth;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -23,7 +28,6 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.AvailabilityState;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
@@ -37,23 +41,28 @@ final class MonitoringBeans {
      */
     @Bean
     @ConditionalOnMissingBean(ApplicationAvailability.class)
-    ApplicationAvailabilityBean applicationAvailability(ObjectProvider<PaxosServer> server) {
+    ApplicationAvailabilityBean applicationAvailability(ObjectProvider<ServerLifecycle> lifecycle) {
         return new ApplicationAvailabilityBean() {
             @Override
             public <S extends AvailabilityState> @Nullable AvailabilityChangeEvent<S> getLastChangeEvent(
                     Class<S> type) {
                 AvailabilityChangeEvent<S> last = super.getLastChangeEvent(type);
                 AvailabilityState state = last == null ? null : last.getState();
-                if (state == ReadinessState.ACCEPTING_TRAFFIC && !isAdmitted(server.getObject())) {
+                if (state == ReadinessState.ACCEPTING_TRAFFIC && !holds(lifecycle, MonitoringBeans::isAdmitted)) {
                     return new AvailabilityChangeEvent<>(this, type.cast(ReadinessState.REFUSING_TRAFFIC));
                 }
                 if (state == LivenessState.CORRECT
-                        && !server.getObject().health().isLive()) {
+                        && !holds(lifecycle, server -> server.health().isLive())) {
                     return new AvailabilityChangeEvent<>(this, type.cast(LivenessState.BROKEN));
                 }
                 return last;
             }
         };
+    }
+
+    /** A test that has replaced the server by a mock needs none of its conditions. */
+    private static boolean holds(ObjectProvider<ServerLifecycle> lifecycle, Predicate<PaxosServer> condition) {
+        return lifecycle.getObject().server().stream().allMatch(condition);
     }
 
     /** Spring has one readiness for the traffic and for rolling updates. So it means what {@code /admitted} means. */
@@ -62,48 +71,51 @@ final class MonitoringBeans {
                 && ApiAccess.api().probesOf(server).admissionObstacles().isEmpty();
     }
 
-    private static String statusOf(ServerHealth health) {
-        return health.ready() ? "UP" : health.live() ? "OUT_OF_SERVICE" : "DOWN";
+    private static HealthBeans.Verdict healthOf(ServerLifecycle lifecycle) {
+        PaxosServer server = lifecycle.startedServer().orElse(null);
+        if (server == null) {
+            return new HealthBeans.Verdict(lifecycle.server().isPresent() ? "OUT_OF_SERVICE" : "UNKNOWN", Map.of());
+        }
+        ServerHealth health = ServerHealth.of(server).forAdmission(server);
+        List<String> reasons =
+                health.reasons().stream().map(PropertyWording::translate).toList();
+        String status = health.ready() ? "UP" : health.live() ? "OUT_OF_SERVICE" : "DOWN";
+        return new HealthBeans.Verdict(status, new TreeMap<>(Map.of("reasons", reasons, "codes", health.codes())));
     }
 
-    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+    @ConditionalOnClass(name = HealthBeans.BOOT_4)
     @ConditionalOnProperty(name = "management.health.paxos.enabled", matchIfMissing = true)
     static final class Boot4Health {
         @Bean
         @ConditionalOnMissingBean(name = "paxosHealthIndicator")
-        HealthIndicator paxosHealthIndicator(PaxosServer server) {
-            return () -> {
-                ServerHealth health = ServerHealth.of(server).forAdmission(server);
-                return Health.status(statusOf(health))
-                        .withDetail("reasons", health.reasons())
-                        .withDetail("codes", health.codes())
-                        .build();
-            };
+        HealthIndicator paxosHealthIndicator(ServerLifecycle lifecycle) {
+            return HealthBeans.Boot4.indicatorOf(() -> healthOf(lifecycle));
         }
     }
 
-    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+    @ConditionalOnClass(name = HealthBeans.BOOT_3)
     @ConditionalOnProperty(name = "management.health.paxos.enabled", matchIfMissing = true)
     static final class Boot3Health {
         @Bean
         @ConditionalOnMissingBean(name = "paxosHealthIndicator")
-        org.springframework.boot.actuate.health.HealthIndicator paxosHealthIndicator(PaxosServer server) {
-            return () -> {
-                ServerHealth health = ServerHealth.of(server).forAdmission(server);
-                var builder = org.springframework.boot.actuate.health.Health.status(statusOf(health));
-                return builder.withDetail("reasons", health.reasons())
-                        .withDetail("codes", health.codes())
-                        .build();
-            };
+        org.springframework.boot.actuate.health.HealthIndicator paxosHealthIndicator(ServerLifecycle lifecycle) {
+            return HealthBeans.Boot3.indicatorOf(() -> healthOf(lifecycle));
         }
     }
 
     @ConditionalOnClass(name = "io.micrometer.core.instrument.binder.MeterBinder")
     static final class Meters {
+        /** The bean is null if a test has replaced the server by a mock. */
         @Bean
         @ConditionalOnMissingBean
-        PaxosMetrics paxosMetrics(PaxosServer server) {
-            return new PaxosMetrics(server);
+        @Nullable
+        PaxosMetrics paxosMetrics(ObjectProvider<PaxosServer> server, ServerLifecycle lifecycle) {
+            PaxosServer bean = server.getIfAvailable();
+            return lifecycle
+                    .server()
+                    .filter(real -> real.equals(bean))
+                    .map(PaxosMetrics::new)
+                    .orElse(null);
         }
     }
 
@@ -115,7 +127,7 @@ final class MonitoringBeans {
         @ConditionalOnBean(PaxosNode.class)
         @ConditionalOnMissingBean(ignored = PaxosNode.class)
         ReplicatedLog paxosTracedLog(PaxosNode node, ObjectProvider<OpenTelemetry> telemetry) {
-            return PaxosTracing.traceLog(node, telemetry.getIfAvailable(OpenTelemetry::noop));
+            return PaxosTracing.traceLog(node, telemetryOf(telemetry));
         }
 
         @Bean
@@ -123,7 +135,16 @@ final class MonitoringBeans {
         @ConditionalOnBean(PaxosHost.class)
         @ConditionalOnMissingBean(ignored = PaxosHost.class)
         ReplicatedGroups paxosTracedGroups(PaxosHost<?> host, ObjectProvider<OpenTelemetry> telemetry) {
-            return PaxosTracing.traceGroups(host, telemetry.getIfAvailable(OpenTelemetry::noop));
+            return PaxosTracing.traceGroups(host, telemetryOf(telemetry));
+        }
+
+        /** Without a bean, uses the global instance, which the Java agent provides. */
+        static OpenTelemetry telemetryOf(ObjectProvider<OpenTelemetry> beans) {
+            try {
+                return beans.getIfAvailable(() -> GlobalOpenTelemetry.getOrNoop());
+            } catch (NoSuchMethodError oldVersion) { // Its get() would keep the application from setting the instance.
+                return OpenTelemetry.noop();
+            }
         }
     }
 }

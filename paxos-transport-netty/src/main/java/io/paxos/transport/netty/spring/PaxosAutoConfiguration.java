@@ -8,6 +8,7 @@ import io.paxos.transport.netty.spring.MonitoringBeans.Boot4Health;
 import io.paxos.transport.netty.spring.MonitoringBeans.Meters;
 import io.paxos.transport.netty.spring.MonitoringBeans.Spans;
 import java.util.Objects;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -21,7 +22,16 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 /** Decides whether the library adds any beans. The imported classes have no annotation that a scan would find. */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @Conditional(PaxosAutoConfiguration.IsWanted.class)
-@Import({ServerBeans.class, MonitoringBeans.class, Boot4Health.class, Boot3Health.class, Meters.class, Spans.class})
+@Import({
+    ServerLifecycle.class,
+    PortBeans.class,
+    ServerBeans.class,
+    MonitoringBeans.class,
+    Boot4Health.class,
+    Boot3Health.class,
+    Meters.class,
+    Spans.class
+})
 final class PaxosAutoConfiguration {
 
     /** Leaves an application alone if it starts its own server, or has not asked for a start. */
@@ -42,6 +52,11 @@ final class PaxosAutoConfiguration {
                     has(beans, ResolvableType.forClass(StateMachine.class)) || has(beans, ServerBeans.FACTORY);
             if (!hasMachine && properties.isOn("auto-start")) {
                 throw new PropertyException("paxos.auto-start: it needs a bean of the type StateMachine", null);
+            }
+            if (hasMachine && properties.lacksAutoStart()) {
+                LoggerFactory.getLogger(PaxosProperties.class)
+                        .warn(
+                                "paxos.auto-start: missing, so no node starts. Set it to false if your own code starts one");
             }
             return hasMachine && properties.startsServer();
         }

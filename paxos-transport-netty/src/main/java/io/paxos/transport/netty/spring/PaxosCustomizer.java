@@ -5,6 +5,8 @@ import io.paxos.HostBuilder;
 import io.paxos.NodeBuilder;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.admin.AdminServerBuilder;
+import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
+import io.paxos.transport.netty.client.PaxosClientBuilder;
 
 /**
  * A bean that adjusts the builders, after the {@code paxos.*} properties were applied. Several such beans run in the
@@ -25,4 +27,10 @@ public interface PaxosCustomizer {
 
     /** Adjusts the admin port, if {@code paxos.admin-port} is set. */
     default void admin(AdminServerBuilder admin) {}
+
+    /** Adjusts the port for remote clients, if {@code paxos.client-port} is set. */
+    default void endpoint(NettyClientEndpointBuilder endpoint) {}
+
+    /** Adjusts the remote client, if {@code paxos.remote.addresses} is set. */
+    default void client(PaxosClientBuilder client) {}
 }

@@ -1,110 +1,163 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.spring;
 
-import static io.paxos.internal.base.Checks.checkArgument;
-import static java.util.Map.entry;
 import static java.util.function.Function.identity;
 import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
 
-import io.paxos.NodeStartException;
-import io.paxos.internal.base.SettingsAtFault;
-import io.paxos.model.NodeId;
-import io.paxos.transport.netty.internal.connect.Address;
-import io.paxos.transport.netty.internal.connect.AddressList;
+import io.paxos.transport.netty.internal.connect.ServiceLinks;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Reads the {@code paxos.*} properties. Each failure is a {@link PropertyException}. */
-record PaxosProperties(Environment environment) {
+/** Reads the {@code paxos.*} properties. An empty value counts as not set. Each failure is a {@link PropertyException}. */
+final class PaxosProperties {
+    private final Environment environment;
+    private final List<PropertySource<?>> sources;
+    private final Binder binder;
 
-    /** The properties, by the names of the builders' settings. */
-    private static final Map<String, String> NAME_BY_SETTING = Map.ofEntries(
-            entry("cluster", "cluster"),
-            entry("node", "node"),
-            entry("voters", "voters"),
-            entry("hosts", "voters"),
-            entry("groups", "groups"),
-            entry("transport", "peers"),
-            entry("directory", "directory"),
-            entry("formatIfEmpty", "format"),
-            entry("rejoin", "rejoin"),
-            entry("join", "join"),
-            entry("tls", "tls-certificate, paxos.tls-key, paxos.tls-ca"),
-            entry("tlsMode", "tls-mode"),
-            entry("automaticReleaseMax", "automatic-release-max"));
+    PaxosProperties(Environment environment) {
+        this.environment = environment;
+        this.sources = ((ConfigurableEnvironment) environment)
+                .getPropertySources().stream()
+                        .<PropertySource<?>>map(PaxosProperties::withoutServiceLinks)
+                        .toList();
+        this.binder = new Binder(
+                ConfigurationPropertySources.from(asMutable(sources)),
+                new PropertySourcesPlaceholdersResolver(environment));
+    }
+
+    private static MutablePropertySources asMutable(List<PropertySource<?>> sources) {
+        var mutable = new MutablePropertySources();
+        sources.forEach(mutable::addLast);
+        return mutable;
+    }
+
+    private static PropertySource<?> withoutServiceLinks(PropertySource<?> source) {
+        if (!(source instanceof SystemEnvironmentPropertySource system)) {
+            return source;
+        }
+        Map<String, Object> variables = new HashMap<>(system.getSource());
+        boolean hadLinks = variables
+                .entrySet()
+                .removeIf(each ->
+                        each.getKey().startsWith("PAXOS_") && ServiceLinks.isLink(each.getKey(), "" + each.getValue()));
+        return hadLinks ? new SystemEnvironmentPropertySource(source.getName(), variables) : source;
+    }
+
+    /** Returns the application's property sources, without the variables that Kubernetes sets for Services. */
+    MutablePropertySources sources() {
+        return asMutable(sources);
+    }
 
     /** Needs an explicit setting, because an application may use the other properties to start its own node. */
     boolean startsServer() {
-        Optional<Boolean> starts = find("auto-start", Boolean.class, identity());
-        if (starts.isEmpty() && environment.containsProperty("paxos.cluster")) {
-            LoggerFactory.getLogger(PaxosProperties.class)
-                    .warn("paxos.auto-start: missing, so no node starts. Set it to false if your own code starts one");
-        }
-        return starts.orElse(false);
+        return find("auto-start", Boolean.class, identity()).orElseGet(this::isTemporary);
+    }
+
+    /** Returns whether the application names a cluster, but has not decided who starts the node. */
+    boolean lacksAutoStart() {
+        return environment.containsProperty("paxos.cluster") && !isSet("auto-start") && !isTemporary();
+    }
+
+    boolean isTemporary() {
+        return isOn("temporary");
     }
 
     /** Passes the value, if there is one, to a parser or a setter. That may throw IllegalArgumentException. */
     <T, R> Optional<R> find(String name, Class<T> type, Function<T, R> use) {
+        return naming(name, type, () -> {
+            String text = binder.bind("paxos." + name, String.class).orElse("");
+            return text.isBlank()
+                    ? Optional.empty()
+                    : Optional.of(use.apply(binder.bind("paxos." + name, type).get()));
+        });
+    }
+
+    private static <R> R naming(String name, Class<?> type, Supplier<R> step) {
         try {
-            T value = Binder.get(environment).bind("paxos." + name, type).orElse(null);
-            return Optional.ofNullable(value).map(use);
+            return step.get();
         } catch (BindException | IllegalArgumentException wrong) {
             String problem = String.valueOf(getMostSpecificCause(wrong).getMessage());
             problem +=
                     type.isEnum() && wrong instanceof BindException ? "; use " + List.of(type.getEnumConstants()) : "";
-            throw new PropertyException(
-                    "paxos." + (problem.startsWith(name + ": ") ? "" : name + ": ") + problem, wrong);
+            throw new PropertyException("paxos." + name + ": " + PropertyWording.withoutSubject(problem), wrong);
         }
     }
 
     <T, R> R require(String name, Class<T> type, Function<T, R> use) {
-        return find(name, type, use).orElseThrow(() -> new PropertyException("paxos." + name + ": missing", null));
+        return find(name, type, use).orElseThrow(() -> missing(name));
     }
 
-    /** Accepts a list, or one string with commas. */
-    <R> R peers(Function<String, R> use) {
-        return require("peers", String[].class, list -> use.apply(String.join(",", list)));
+    private static PropertyException missing(String name) {
+        return new PropertyException("paxos." + name + ": missing", null);
+    }
+
+    boolean isSet(String name) {
+        return find(name, String.class, identity()).isPresent();
     }
 
     boolean isOn(String name) {
         return find(name, Boolean.class, identity()).orElse(false);
     }
 
-    /** Returns {@code paxos.node}. It is an id, or the host name of a peer, with or without its domain. */
-    NodeId node() {
-        Map<NodeId, Address> peers = peers(list -> AddressList.parseByNode("peers", list));
-        return require("node", String.class, name -> name.matches("n?\\d+") ? NodeId.parse(name) : idOf(name, peers));
+    /** Like {@link #find}, for a number that {@code false} turns off. */
+    <R> Optional<R> findNumber(String name, Function<Integer, R> use) {
+        boolean isOff = find(name, String.class, "false"::equalsIgnoreCase).orElse(false);
+        return isOff ? Optional.empty() : find(name, Integer.class, use);
     }
 
-    private static NodeId idOf(String host, Map<NodeId, Address> peers) {
-        List<NodeId> found = peers.entrySet().stream()
-                .filter(peer -> (peer.getValue().host() + ".").startsWith(host + "."))
-                .map(Map.Entry::getKey)
-                .toList();
-        checkArgument(found.size() == 1, "'" + host + "' is no id such as n1, nor the host of one of paxos.peers");
-        return found.get(0);
+    /** Passes the entries of a list, or of one string with commas, as one string with commas. */
+    <R> Optional<R> findList(String name, Function<String, R> use) {
+        return naming(name, String.class, () -> {
+            String list = String.join(
+                    ",", binder.bind("paxos." + name, String[].class).orElse(new String[0]));
+            return list.replace(',', ' ').isBlank() ? Optional.empty() : Optional.of(use.apply(list));
+        });
     }
 
-    /** Runs a builder's last step. If it fails because of settings that have properties, adds their names. */
-    static <T> T explaining(Supplier<T> step) {
-        try {
-            return step.get();
-        } catch (IllegalArgumentException | NodeStartException failed) {
-            String names = SettingsAtFault.of(failed).stream()
-                    .filter(NAME_BY_SETTING::containsKey)
-                    .map(setting -> "paxos." + NAME_BY_SETTING.get(setting))
-                    .distinct()
-                    .sorted()
-                    .collect(Collectors.joining(", "));
-            throw names.isEmpty() ? failed : new PropertyException(failed.getMessage() + ". See " + names, failed);
-        }
+    /** Like {@link #findList}, for {@code paxos.peers}. That may also be a map, as in {@code paxos.peers.n1}. */
+    <R> R peers(Function<String, R> use) {
+        return findList("peers", use).orElseGet(() -> {
+            String list = naming("peers", Map.class, this::peersOfMap);
+            if (list.isEmpty()) {
+                throw missing("peers");
+            }
+            return naming("peers", Map.class, () -> use.apply(list));
+        });
+    }
+
+    private String peersOfMap() {
+        return binder
+                .bind("paxos.peers", Bindable.mapOf(String.class, String.class))
+                .orElse(Map.of())
+                .entrySet()
+                .stream()
+                .filter(peer -> !peer.getValue().isBlank())
+                .map(peer -> peer.getKey() + "=" + peer.getValue())
+                .collect(Collectors.joining(","));
+    }
+
+    /** Reads a path, also in Spring's notation with {@code file:} or {@code classpath:}. */
+    Optional<Path> findPath(String name) {
+        return find(name, String.class, PropertyPaths::parse);
+    }
+
+    Path requirePath(String name) {
+        return findPath(name).orElseThrow(() -> missing(name));
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.spring;
 
-import static io.paxos.internal.base.Checks.checkArgument;
 import static java.util.function.Function.identity;
 
 import io.paxos.FailedCommand;
@@ -11,94 +10,97 @@ import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.StateMachine;
+import io.paxos.internal.facade.ApiAccess;
+import io.paxos.tables.TableMachine;
+import io.paxos.tables.Tables;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
-import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.admin.AdminServer;
-import io.paxos.transport.netty.admin.AdminServerBuilder;
-import java.io.IOException;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
-/**
- * Starts the admin port, and then the node or host. Spring closes them in the opposite order, after the web server has
- * drained and the beans that use them are closed.
- */
-final class ServerBeans implements DisposableBean {
+/** Builds the node or the host from the properties. {@link ServerLifecycle} starts it. */
+final class ServerBeans {
     static final ResolvableType FACTORY =
             ResolvableType.forType(new ParameterizedTypeReference<IntFunction<? extends StateMachine>>() {});
-
-    private static final String ADMIN_BEAN = "paxosAdminServer";
 
     private final PaxosProperties properties;
     private final List<PaxosCustomizer> customizers;
     private final BeanFactory beans;
-    private volatile @Nullable PaxosServer started;
+    private final ServerLifecycle lifecycle;
+    private final boolean isTemporary;
 
-    ServerBeans(Environment environment, ObjectProvider<PaxosCustomizer> customizers, BeanFactory beans) {
+    ServerBeans(
+            Environment environment,
+            ObjectProvider<PaxosCustomizer> customizers,
+            BeanFactory beans,
+            ServerLifecycle lifecycle) {
         this.properties = new PaxosProperties(environment);
         this.customizers = customizers.orderedStream().toList();
         this.beans = beans;
-        new PropertyNames(environment).rejectUnknown();
-    }
-
-    @Bean(ADMIN_BEAN)
-    @ConditionalOnProperty("paxos.admin-port")
-    @ConditionalOnMissingBean
-    AdminServer paxosAdminServer() {
-        String host =
-                properties.find("admin-host", String.class, ServerBeans::host).orElse("127.0.0.1");
-        AdminServerBuilder admin = properties.require("admin-port", Integer.class, port -> AdminServer.on(host, port));
-        properties.find("admin-secret", String.class, admin::secret);
-        customizers.forEach(each -> each.admin(admin));
-        try {
-            return admin.start();
-        } catch (IOException failed) {
-            throw new PropertyException("paxos.admin-host or paxos.admin-port: " + failed.getMessage(), failed);
+        this.lifecycle = lifecycle;
+        this.isTemporary = properties.isTemporary();
+        new PropertyNames(properties).rejectUnknown("paxos");
+        if (!properties.startsServer()) {
+            throw AheadOfTimeCheck.changedSinceTheBuild("auto-start");
         }
     }
 
-    private static String host(String text) {
-        checkArgument(!text.isBlank(), "must not be empty");
-        return text.strip();
+    /** Matches if {@code paxos.groups} is set. */
+    static final class HasGroups implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return new PaxosProperties(context.getEnvironment())
+                    .find("groups", String.class, value -> !value.equalsIgnoreCase("false"))
+                    .orElse(false);
+        }
     }
 
     /** A member must vote even if the application makes its beans lazy. */
     @Bean
     @Lazy(false)
-    @ConditionalOnProperty("paxos.groups")
+    @Conditional(HasGroups.class)
     <M extends StateMachine> PaxosHost<M> paxosHost() {
         IntFunction<M> machines = beans.<IntFunction<M>>getBeanProvider(FACTORY).getIfAvailable();
         if (machines == null) {
             throw new PropertyException(
                     "paxos.groups: it needs a bean of the type IntFunction<YourStateMachine>", null);
         }
+        if (isOn("auto-join")) {
+            throw new PropertyException(
+                    "paxos.auto-join: it works only with one log; remove it, or paxos.groups", null);
+        }
         HostBuilder<M> host = PaxosHost.builder(machines);
-        properties.require("cluster", String.class, host::cluster);
         properties.require("groups", Integer.class, host::groups);
-        properties.require("voters", String[].class, host::hosts);
-        host.node(properties.node()).directory(path("directory")).formatIfEmpty(properties.isOn("format"));
-        host.rejoin(properties.isOn("rejoin")).join(properties.isOn("join"));
-        host.transport(transport()).eachReplica(replica -> customize(replica));
+        MemberSetup member = readMember();
+        host.cluster(member.cluster())
+                .node(member.node())
+                .hosts(member.voters())
+                .directory(member.directory());
+        host.formatIfEmpty(isTemporary || isOn("format")).rejoin(isOn("rejoin")).join(isOn("join"));
+        if (isTemporary) {
+            host.replicas(1);
+        }
+        host.transport(build(member.transport())).eachReplica(this::customize);
         customizers.forEach(each -> each.host(host));
-        return start(host::start);
+        return manage(() -> ApiAccess.api().prepare(host));
     }
 
     @Bean
@@ -109,69 +111,77 @@ final class ServerBeans implements DisposableBean {
         if (machine == null) {
             throw new PropertyException("paxos.groups: missing; a factory of state machines needs it", null);
         }
+        if (properties.findNumber("groups", identity()).isPresent()) {
+            throw AheadOfTimeCheck.changedSinceTheBuild("groups");
+        }
         if (!ClassUtils.getUserClass(machine).equals(machine.getClass())) { // Its final methods would see empty fields.
             throw new PropertyException(
                     "the state machine is a Spring proxy; move the methods with annotations such as"
                             + " @Async or @Transactional to another bean",
                     null);
         }
+        if (isTemporary && machine instanceof TableMachine tables) {
+            tables.runFunctionsTwice();
+        }
+        MemberSetup member = readMember();
         NodeBuilder node = PaxosNode.builder().stateMachine(machine);
-        properties.require("cluster", String.class, node::cluster);
-        properties.require("voters", String[].class, node::voters);
-        node.node(properties.node()).directory(path("directory")).formatIfEmpty(properties.isOn("format"));
-        node.rejoin(properties.isOn("rejoin")).join(properties.isOn("join"));
-        customize(node.transport(transport()));
-        return start(node::start);
+        node.cluster(member.cluster())
+                .node(member.node())
+                .voters(member.voters())
+                .directory(member.directory());
+        node.formatIfEmpty(isTemporary || isOn("format")).autoJoin(isOn("auto-join"));
+        node.rejoin(isOn("rejoin")).join(isOn("join"));
+        customize(node.transport(build(member.transport())));
+        return manage(() -> ApiAccess.api().prepare(node));
+    }
+
+    /**
+     * The declared type of the state machine's bean may hide that it is a {@link TableMachine}. So this bean always
+     * exists, and is null for any other machine.
+     */
+    @Bean
+    @ConditionalOnMissingBean
+    @ConditionalOnBean(StateMachine.class)
+    @Nullable
+    Tables paxosTables(ObjectProvider<StateMachine> machines, ObjectProvider<PaxosServer> server) {
+        if (!(machines.getIfUnique() instanceof TableMachine machine)) {
+            return null;
+        }
+        server.ifAvailable(unused -> {}); // Spring then closes the users of the tables before the node.
+        return machine.tablesAfter(lifecycle::startServer);
+    }
+
+    /** A temporary member ignores the properties that concern its place in a real cluster. */
+    private boolean isOn(String membershipFlag) {
+        return !isTemporary && properties.isOn(membershipFlag);
+    }
+
+    private MemberSetup readMember() {
+        return isTemporary
+                ? MemberSetup.temporary(lifecycle.newTemporaryDirectory())
+                : MemberSetup.read(properties, beans);
+    }
+
+    private NettyTransport build(NettyTransportBuilder transport) {
+        customizers.forEach(each -> each.transport(transport));
+        return PropertyWording.explaining(transport::build);
     }
 
     private void customize(NodeBuilder node) {
+        properties.find("submit-timeout", Duration.class, node::submitTimeout);
+        properties.find("heartbeat", Duration.class, node::heartbeat);
+        properties.find(
+                "election-timeout", Duration.class, min -> node.electionTimeout(min, min.plus(min.dividedBy(2))));
         properties.find("automatic-release-max", Integer.class, node::automaticReleaseMax);
         properties.find("on-failed-command", FailedCommand.Policy.class, node::onFailedCommand);
         customizers.forEach(each -> each.node(node));
     }
 
-    /** Opens the admin port first, so that it answers probes while a large state is restored. */
-    private <S extends PaxosServer> S start(Supplier<S> starter) {
-        AdminServer admin = beans.containsBean(ADMIN_BEAN) ? beans.getBean(ADMIN_BEAN, AdminServer.class) : null;
-        boolean exits =
-                properties.find("exit-on-failure", Boolean.class, identity()).orElse(true);
-        S server = PaxosProperties.explaining(starter);
-        started = server;
-        // Spring's shutdown hook closes the beans.
-        new EndWatcher(server, exits ? System::exit : code -> {}).start();
-        if (admin != null) {
-            admin.attach(server);
-        }
+    private <S extends PaxosServer> S manage(Supplier<S> preparation) {
+        // Spring closes this bean before the admin port, which has answered probes since before a long restore.
+        beans.getBeanProvider(AdminServer.class).forEach(unused -> {});
+        S server = PropertyWording.explaining(preparation);
+        lifecycle.manage(server);
         return server;
-    }
-
-    /** Spring does not close a bean that a post-processor has refused. Its watcher would keep the JVM alive. */
-    @Override
-    public void destroy() {
-        Optional.ofNullable(started).ifPresent(PaxosServer::close);
-    }
-
-    private NettyTransport transport() {
-        NettyTransportBuilder transport = properties.peers(NettyTransport.builder()::peers);
-        Stream<String> files = Stream.of("tls-certificate", "tls-key", "tls-ca");
-        if (files.anyMatch(name -> properties.find(name, String.class, Path::of).isPresent())) {
-            transport.tls(path("tls-certificate"), path("tls-key"), path("tls-ca"));
-        }
-        properties.find("tls-mode", TlsMode.class, transport::tlsMode);
-        customizers.forEach(each -> each.transport(transport));
-        return PaxosProperties.explaining(transport::build);
-    }
-
-    /** Spring's own conversion would search the class path for a relative path. */
-    private Path path(String name) {
-        return properties.require(name, String.class, ServerBeans::parsePath);
-    }
-
-    private static Path parsePath(String text) {
-        try {
-            return Path.of(text);
-        } catch (InvalidPathException invalid) { // Its message repeats the text, which can be a private key.
-            throw new IllegalArgumentException("this system allows no such path");
-        }
     }
 }

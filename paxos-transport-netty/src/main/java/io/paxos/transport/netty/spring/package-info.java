@@ -12,7 +12,10 @@
  *       function gets a group's number, and returns a new state machine each time.
  * </ul>
  *
- * <p>It adds no bean at all if the application declares its own node or host. Unknown properties stop the start.
+ * <p>{@link io.paxos.transport.netty.spring.TemporaryNode} gives a test its own node. {@code paxos.remote.addresses}
+ * gives a {@link io.paxos.transport.netty.client.PaxosClient}, also without a state machine.
+ *
+ * <p>It starts no server if the application declares its own node or host. Unknown properties stop the start.
  * So does an environment variable that begins like a property, such as {@code PAXOS_ADMIN_PROT}. Exempt are the
  * variables that Kubernetes adds for a service, and those that a {@code paxos.*} property uses in a placeholder.
  *

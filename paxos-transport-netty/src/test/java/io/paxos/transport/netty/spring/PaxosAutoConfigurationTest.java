@@ -48,6 +48,7 @@ import io.paxos.transport.netty.admin.AdminServerBuilder;
 import io.paxos.transport.netty.admin.HttpAnswer;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.transport.netty.internal.connect.AddressList;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,11 +65,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
@@ -78,36 +76,23 @@ import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.health.contributor.HealthIndicator;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.env.MapPropertySource;
-import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Runs on Spring Boot 3.5. {@code SpringBootPageIT} runs real processes on Spring Boot 4. */
-class PaxosAutoConfigurationTest {
+class PaxosAutoConfigurationTest extends SpringFixture {
 
-    private final Map<String, Object> properties = new HashMap<>();
-    private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
     private final InMemorySpanExporter spans = InMemorySpanExporter.create();
     private final OpenTelemetry telemetry = OpenTelemetrySdk.builder()
             .setTracerProvider(SdkTracerProvider.builder()
                     .addSpanProcessor(SimpleSpanProcessor.create(spans))
                     .build())
             .build();
-
-    @TempDir
-    Path home;
-
-    @ImportAutoConfiguration({ApplicationAvailabilityAutoConfiguration.class, PaxosAutoConfiguration.class})
-    static final class Application {}
 
     static final class Factory {
         @Bean
@@ -117,39 +102,6 @@ class PaxosAutoConfigurationTest {
     }
 
     record HostUser(PaxosHost<Accounts> host) {}
-
-    @BeforeEach
-    void setProperties() {
-        properties.put("paxos.auto-start", "true");
-        properties.put("paxos.cluster", "bank");
-        properties.put("paxos.node", "n1");
-        properties.put("paxos.voters", "n1");
-        properties.put("paxos.peers", "n1=127.0.0.1:" + Ports.free());
-        properties.put("paxos.directory", home.resolve("data").toString());
-        properties.put("paxos.format", "true");
-    }
-
-    @AfterEach
-    void closeContext() {
-        context.close();
-    }
-
-    private void start(Class<?>... beans) {
-        context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", properties));
-        context.registerBean("application", Application.class);
-        List.of(beans).forEach(context::register);
-        context.refresh();
-    }
-
-    private String failureOf(Class<?>... beans) {
-        Throwable failure = assertThrows(BeansException.class, () -> start(beans));
-        return new PropertyException.Analyzer().analyze(failure).getDescription();
-    }
-
-    private void setVariables(Map<String, Object> variables) {
-        var source = new SystemEnvironmentPropertySource("systemEnvironment", variables);
-        context.getEnvironment().getPropertySources().replace(source.getName(), source);
-    }
 
     private void hide(String... prefixes) {
         context.setClassLoader(new ClassLoader(getClass().getClassLoader()) {
@@ -171,10 +123,6 @@ class PaxosAutoConfigurationTest {
 
     private List<String> spanNames() {
         return spans.getFinishedSpanItems().stream().map(SpanData::getName).toList();
-    }
-
-    private static long deposit(ReplicatedLog log) {
-        return Accounts.balanceIn(log.submitAndWait(Accounts.add("ann", 5), TIMEOUT));
     }
 
     @Test
@@ -205,9 +153,9 @@ class PaxosAutoConfigurationTest {
         assertTrue(Files.exists(home.resolve("data")));
         assertEquals(5, deposit(assertInstanceOf(PaxosNode.class, context.getBean(ReplicatedLog.class))));
         assertEquals(
-                List.of("paxosNode"),
+                List.of(),
                 beansOfLibrary().stream()
-                        .filter(name -> name.startsWith("paxos"))
+                        .filter(name -> name.matches("paxos(Health|Metrics|Traced).*"))
                         .toList());
     }
 
@@ -410,19 +358,27 @@ class PaxosAutoConfigurationTest {
     @ParameterizedTest
     @CsvSource({"orders-0, n1", "orders-1, n2", "orders-10, n11", "orders-1.orders, n2", "n7, n7"})
     void podNameSelectsThePeerWithThatHost(String name, String id) {
-        properties.put("paxos.peers", "n1=orders-0.orders:7101,n2=orders-1.orders:7101,n11=orders-10:7101");
-        properties.put("paxos.node", name);
-        properties.put("paxos.auto-start", "false");
-        start();
+        var peers =
+                AddressList.parseByNode("peers", "n1=orders-0.orders:7101,n2=orders-1.orders:7101,n11=orders-10:7101");
 
-        assertEquals(NodeId.parse(id), new PaxosProperties(context.getEnvironment()).node());
+        assertEquals(NodeId.parse(id), MemberSetup.idOf(name, peers));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             cluster           |               | paxos.cluster: missing
             node              |               | paxos.node: missing
-            voters            |               | paxos.voters: missing
+            bind              | 7201          | paxos.bind: '7201' is not of the form host:port.*
+            advertise         | 0.0.0.0:7201  | paxos.advertise: .* is a wildcard.*
+            heartbeat         | 2s            | paxos.heartbeat: .* set paxos.election-timeout with at least 6000 ms.*
+            election-timeout  | 60ms          | paxos.election-timeout: .* set paxos.heartbeat to a shorter interval.*
+            submit-timeout    | soon          | paxos.submit-timeout: .*soon.*
+            submit-timeout    | 0s            | paxos.submit-timeout: .*
+            tls-bundle        | members       | paxos.tls-bundle: spring.ssl.bundle has no bundle 'members'
+            client-port       | 70000         | paxos.client-port: .*70000.*
+            directory         | classpath:d   | paxos.directory: the class path cannot hold data.*
+            directory         | s3://bucket/d | .*the scheme of a URL.* See paxos.directory
+            remote.adresses   | a:1           | paxos.remote.adresses: unknown.*
             peers             |               | paxos.peers: missing
             directory         |               | paxos.directory: missing
             formt             | true          | paxos.formt: unknown; the properties are .*format.*
@@ -435,15 +391,15 @@ class PaxosAutoConfigurationTest {
             voters            | n1,x          | paxos.voters: .*'x'.*
             voters            | n1,n1         | .*voters: .* See paxos.voters
             peers             | n1            | paxos.peers: .*n1.*
-            peers             | n2=127.0.0.1:1 | .* do not include n1.* See paxos.peers
+            peers             | n2=127.0.0.1:1 | .* do not include n1; set paxos.bind.* See paxos.bind, paxos.peers
             directory         | ${NO_SUCH}/x  | directory: .*NO_SUCH.* See paxos.directory
             groups            | 2             | paxos.groups: it needs a bean .*
             tls-key           | n1.key        | paxos.tls-certificate: missing
-            tls-mode          | required      | tlsMode: REQUIRED needs .* See paxos.tls-mode
+            tls-mode          | required      | paxos.tls-mode: REQUIRED needs .* See paxos.tls-mode
             on-failed-command | ignore        | paxos.on-failed-command: .*ignore; use .*WAIT.*
-            automatic-release-max | -1        | automaticReleaseMax: .*-1.* See paxos.automatic-release-max
+            automatic-release-max | -1        | paxos.automatic-release-max: .*-1.* See paxos.automatic-release-max
             admin-port        | 70000         | paxos.admin-port: .*70000.*
-            format | | .*formatIfEmpty.* See paxos.directory, paxos.format, paxos.join, paxos.rejoin
+            format | | .* set paxos.format=true[^(]* See paxos.auto-join, paxos.directory, paxos.format, .*
             """)
     void wrongPropertyStopsTheStartAndIsNamed(String name, String value, String message) {
         properties.compute("paxos." + name, (key, old) -> value);
@@ -535,6 +491,7 @@ class PaxosAutoConfigurationTest {
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
                 if (bean instanceof PaxosNode node) {
+                    node.awaitReady(TIMEOUT);
                     refused.add(node);
                     throw new IllegalStateException("no proxy for a final class");
                 }
@@ -666,17 +623,9 @@ class PaxosAutoConfigurationTest {
         properties.put("paxos.tls-ca", files.trustedCas().toString());
 
         assertEquals(
-                "tls: expected the name of a file, but got its content. See paxos.tls-certificate, paxos.tls-key,"
-                        + " paxos.tls-ca",
+                "tls: expected the name of a file, but got its content. See paxos.tls-bundle, paxos.tls-certificate,"
+                        + " paxos.tls-key, paxos.tls-ca",
                 failureOf(Accounts.class));
-    }
-
-    @Test
-    void emptyAdminHostIsNamed() {
-        properties.put("paxos.admin-port", "0");
-        properties.put("paxos.admin-host", " ");
-
-        assertEquals("paxos.admin-host: must not be empty", failureOf(Accounts.class));
     }
 
     @Test
@@ -775,7 +724,7 @@ class PaxosAutoConfigurationTest {
         String metadata = Files.readString(Path.of("src/main/resources/META-INF/spring-configuration-metadata.json"));
 
         assertEquals(
-                Set.of(PropertyNames.ALL.split(", ", -1)),
+                Set.copyOf(PropertyNames.ALL),
                 Pattern.compile("\"name\": \"paxos\\.(.*)\"")
                         .matcher(metadata)
                         .results()
