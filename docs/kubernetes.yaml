@@ -1,4 +1,4 @@
-# See server/operations.md. Needs Kubernetes 1.28 or newer, and IPv4.
+# The key-value server with one log. See one-log/kubernetes.md. Needs Kubernetes 1.28 or newer, and IPv4.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: kv}
@@ -38,14 +38,13 @@ spec:
             "-XX:SharedArchiveFile=/opt/paxos-kv/classes.jsa", -jar, /opt/paxos-kv/paxos-kv.jar]
           args: [server]
           env:
-            # Set this to "true" once all pods have been ready. An empty volume then never founds a cluster.
-            - {name: PAXOS_KV_JOIN, value: "false"}
             - name: POD_INDEX
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}
             - name: POD_IP
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
+            - {name: PAXOS_KV_AUTO_JOIN, value: "true"}
             - {name: PAXOS_KV_ID, value: "n$(POD_INDEX)"}
             - {name: PAXOS_KV_CLUSTER, value: "n1=kv-1.kv:7101,n2=kv-2.kv:7101,n3=kv-3.kv:7101"}
             - {name: PAXOS_KV_LISTEN, value: "0.0.0.0:7101"}
@@ -55,6 +54,7 @@ spec:
             - {name: PAXOS_KV_PORT, value: "7001"}
             - {name: PAXOS_KV_ADMIN_HOST, value: 0.0.0.0}
             - {name: PAXOS_KV_ADMIN_PORT, value: "8001"}
+            - {name: PAXOS_KV_ADMIN_SECRET_FILE, value: /secrets/admin.secret}
             - {name: PAXOS_KV_DATA, value: /data/node}
             - {name: PAXOS_KV_STORE, value: memory}
             - {name: PAXOS_KV_STORE_BYTES_MAX, value: "335544320"}

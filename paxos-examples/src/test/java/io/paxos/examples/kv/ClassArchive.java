@@ -10,15 +10,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Installs the server with a class data archive, as {@code docs/Dockerfile} does. */
-final class ClassArchive {
+public final class ClassArchive {
 
-    static final String DIRECTORY = "/opt/paxos-kv";
-    static final String FILE = DIRECTORY + "/classes.jsa";
+    public static final String DIRECTORY = "/opt/paxos-kv";
+    public static final String FILE = DIRECTORY + "/classes.jsa";
 
     private ClassArchive() {}
 
     /** Returns the Dockerfile's shell command that creates the archive. */
-    static String creation() throws IOException {
+    public static String creation() throws IOException {
         // A test runs in its module. The launcher of the benchmarks sets the property.
         return Files.readString(Path.of(System.getProperty("repository.root", ".."), "docs", "Dockerfile"))
                 .replace("\\\n", "")
@@ -30,7 +30,7 @@ final class ClassArchive {
     }
 
     /** Copies the jar, and the jars of RocksDB next to it. */
-    static void copyJars(Path jar, Path directory) throws IOException {
+    public static void copyJars(Path jar, Path directory) throws IOException {
         Files.copy(jar, Files.createDirectories(directory).resolve("paxos-kv.jar"));
         try (DirectoryStream<Path> libraries = Files.newDirectoryStream(jar.getParent(), "rocksdbjni-*.jar")) {
             for (Path library : libraries) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
@@ -75,7 +76,7 @@ public final class Tools {
     }
 
     /** Runs a program that must succeed. */
-    static void must(String... command) {
+    public static void must(String... command) {
         Run run = run(command);
         if (!run.isFine()) {
             throw new AssertionError(String.join(" ", command) + ": exit code " + run.exitCode + ": " + run.output);
@@ -83,7 +84,7 @@ public final class Tools {
     }
 
     /** Runs a tool such as {@code javac} in this JVM. The tool must succeed. */
-    static void runJdkTool(String name, String... arguments) {
+    public static void runJdkTool(String name, String... arguments) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
         if (ToolProvider.findFirst(name).orElseThrow().run(writer, writer, arguments) != 0) {

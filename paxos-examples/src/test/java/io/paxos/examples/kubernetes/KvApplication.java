@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.examples.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.build.PlantedBug;
+import io.paxos.examples.kv.ClassArchive;
+import io.paxos.examples.kv.Tools;
+import io.paxos.examples.kv.store.KvStateMachine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisException;
+
+/** The key-value server of {@code docs/kubernetes.yaml}. */
+record KvApplication(Path jar, Path home) implements Application {
+    private static final String DECODING = "KvCommand command = KvCommand.decode(entry.command());";
+    private static final PlantedBug BUG = new PlantedBug(
+            KvStateMachine.class,
+            DECODING,
+            "if (new String(entry.command()).contains(\"" + POISON + "\")) throw new IllegalStateException(\"a bug\");"
+                    + DECODING);
+
+    @Override
+    public Names names() {
+        return new Names("kv", 1, "paxos-kv", "paxos-kv", "kv", "PAXOS_KV_CLUSTER");
+    }
+
+    @Override
+    public void buildImage(Path root, boolean hasBug) throws IOException {
+        Path directory = Path.of(root + ClassArchive.DIRECTORY);
+        ClassArchive.copyJars(jar, directory);
+        if (hasBug) {
+            Path classes = Files.createDirectory(home.resolve("bug"));
+            BUG.compile(classes);
+            Tools.runJdkTool("jar", "-uf", directory + "/paxos-kv.jar", "-C", classes.toString(), "io");
+        } else {
+            var build = new Sandbox("build");
+            Tools.must(build.commandFor(root, "0:0", List.of(), List.of("sh", "-c", ClassArchive.creation()))
+                    .toArray(String[]::new));
+            build.unplug();
+        }
+    }
+
+    @Override
+    public OptionalLong increment(String address, String counter) {
+        var config = DefaultJedisClientConfig.builder().serverDefaultProtocol().timeoutMillis(5_000);
+        try (Jedis client = new Jedis(address, 7001, config.build())) {
+            client.auth(
+                    "admin", Files.readString(home.resolve("admin.password")).strip());
+            return OptionalLong.of(client.incr(counter));
+        } catch (JedisException refusedOrUnknown) {
+            return OptionalLong.empty();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    @Override
+    public void check(RunningPod pod) throws IOException {
+        Path process = Path.of("/proc/" + pod.jvm().orElseThrow().pid());
+        assertTrue(
+                Files.readString(process.resolve("maps")).contains(ClassArchive.FILE), "the class archive is unused");
+        assertFalse(pod.log().contains("matches no option"), pod.log());
+        assertTrue(pod.log().contains("member sockets use epoll"), pod.log());
+    }
+}
