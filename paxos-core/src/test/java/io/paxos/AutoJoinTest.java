@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.ApiAccess;
 import io.paxos.testing.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +68,11 @@ class AutoJoinTest {
         cluster.kill(cluster.node(3));
         PaxosNode replacement = startEmpty(3, "n1,n2,n3");
 
-        eventually("the vote", () -> votes(replacement));
+        var probes = ApiAccess.api().probesOf(replacement);
+        eventually(
+                "the vote",
+                () -> votes(replacement) && probes.admissionObstacles().isEmpty());
+        assertTrue(replacement.status().membership().complete());
         cluster.stop(cluster.node(1));
         write(cluster.leader(), "b");
         eventually("both commands", () -> cluster.machine(replacement).applied().equals(List.of("a", "b")));

@@ -5,6 +5,11 @@ import io.paxos.NodeStatus;
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.ProblemCode;
 import io.paxos.internal.facade.ServerProbes;
+import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.member.MembersView;
+import io.paxos.model.MemberId;
+import io.paxos.model.Membership;
+import io.paxos.model.MembershipHistory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,16 +27,32 @@ public final class NodeProbes implements ServerProbes {
 
     @Override
     public List<Problem> admissionObstacles() {
-        return lacksVote(node)
-                ? List.of(ProblemCode.VOTE_LOST.problem(
-                        node.configuration().joinsAutomatically()
-                                ? "this node has no vote yet"
-                                : "this node waits for member replace or member add"))
+        if (lacksVote(node)) {
+            return List.of(ProblemCode.VOTE_LOST.problem(
+                    node.configuration().joinsAutomatically()
+                            ? "this node has no vote yet"
+                            : "this node waits for member replace or member add"));
+        }
+        DriverStatus status = node.runtime().status();
+        MembersView members = status.cluster().members();
+        return members != null && isVoteIncomplete(members.history(), status.self())
+                ? List.of(
+                        ProblemCode.CHANGE_PENDING.problem("the change that gives this node its vote is not complete"))
                 : List.of();
+    }
+
+    /** Until a change is complete, the cluster needs a quorum of the old voters. A new voter can replace none of them. */
+    static boolean isVoteIncomplete(MembershipHistory history, MemberId self) {
+        Membership previous = history.previous();
+        return previous != null && history.current().isVoter(self) && !previous.isVoter(self);
     }
 
     @Override
     public CompletableFuture<List<String>> restartObstacles() {
+        MembersView members = node.runtime().status().cluster().members();
+        if (members != null && !members.history().isComplete()) {
+            return CompletableFuture.completedFuture(List.of("a change of the members is not complete"));
+        }
         return node.runtime().surveyVoters().thenApply(voters -> voters.stream()
                 .map(voter -> "the voter " + voter + " is connected, but could not take over: see its health")
                 .toList());
