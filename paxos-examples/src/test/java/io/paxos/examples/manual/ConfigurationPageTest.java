@@ -12,6 +12,7 @@ import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.netty.NettyTransport;
@@ -168,7 +169,8 @@ class ConfigurationPageTest {
 
     private static Stream<Method> setters(BuilderSection section) {
         Class<?> type = newBuilder(section).getClass();
-        return Arrays.stream(type.getMethods()).filter(method -> method.getReturnType() == type);
+        return Arrays.stream(type.getMethods())
+                .filter(method -> method.getReturnType() == type && !method.isAnnotationPresent(Internal.class));
     }
 
     private static List<Method> scalarSetters(BuilderSection section) {

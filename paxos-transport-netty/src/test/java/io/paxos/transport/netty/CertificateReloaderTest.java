@@ -51,7 +51,7 @@ class CertificateReloaderTest {
     @BeforeEach
     void load() throws IOException {
         files = issue(N1, -1, 20);
-        initial = files.load(() -> now);
+        initial = TlsCredentials.load(files.asSource(), () -> now);
         reloader = new CertificateReloader("n1", "TLS is on", initial, new MemberRules(CLUSTER, N1, null), () -> now);
     }
 

@@ -26,6 +26,7 @@ import io.paxos.model.Value;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.netty.internal.member.ControlFrame;
 import io.paxos.transport.netty.internal.member.HandshakeInfo;
+import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -118,7 +119,12 @@ class ForgedHelloTest {
         long accepted = cluster.transport(N1).counters().connectionsAccepted();
         TlsFiles n3 = cluster.files.get(N3);
         SSLContext anonymous = SSLContext.getInstance("TLSv1.3");
-        anonymous.init(null, new TrustManager[] {n3.load(InstantSource.system()).trust()}, null);
+        anonymous.init(
+                null,
+                new TrustManager[] {
+                    TlsCredentials.load(n3.asSource(), InstantSource.system()).trust()
+                },
+                null);
         TlsFiles foreign = DevelopmentCa.create().issue(directory.resolve("foreign"), CLUSTER, N2);
         SSLContext otherCa =
                 RawConnection.contextOf(new TlsFiles(foreign.certificate(), foreign.privateKey(), n3.trustedCas()));

@@ -5,6 +5,7 @@ import static io.paxos.transport.netty.internal.member.Fixtures.concat;
 
 import io.paxos.transport.netty.internal.member.ControlCodec;
 import io.paxos.transport.netty.internal.member.ControlFrame;
+import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -36,7 +37,7 @@ public final class RawConnection implements AutoCloseable {
     }
 
     public static SSLContext contextOf(TlsFiles files) throws IOException {
-        return files.load(InstantSource.system()).context();
+        return TlsCredentials.load(files.asSource(), InstantSource.system()).context();
     }
 
     /** Sends the bytes and returns the answer, or null if the other end closed the connection without one. */

@@ -23,6 +23,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.member.ControlFrame;
 import io.paxos.transport.netty.internal.tls.CertificateNames;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
+import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -168,7 +169,8 @@ class TlsOperationsTest {
     private void install(NodeId id, TlsFiles pair) throws IOException {
         link(cluster.files.get(id).certificate(), pair.certificate());
         link(cluster.files.get(id).privateKey(), pair.privateKey());
-        Optional<Instant> expiry = Optional.of(pair.load(InstantSource.system()).expiry());
+        Optional<Instant> expiry = Optional.of(
+                TlsCredentials.load(pair.asSource(), InstantSource.system()).expiry());
         until(
                 id + " uses the new pair",
                 () -> cluster.transport(id).certificateExpiry().equals(expiry));
