@@ -762,7 +762,7 @@ public final class NodeBuilder {
      *
      * <p>Give all members the same value. While the values differ, a node also refuses the commands that exceed the
      * leader's limit. A command that a member has already accepted gets a slot of its own, whatever its size. See
-     * {@code docs/one-log/operations.md} for a change of this setting.
+     * {@code docs/one-log/restarts.md} for a change of this setting.
      */
     public NodeBuilder batchBytesMax(int bytes) {
         this.batchBytesMax = bytes;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Plays "Change a setting" of {@code docs/one-log/operations.md}, for each setting that must be equal. */
+/** Plays "Change a setting" of {@code docs/one-log/restarts.md}, for each setting that must be equal. */
 @Tag("slow")
 final class RollingSettingsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

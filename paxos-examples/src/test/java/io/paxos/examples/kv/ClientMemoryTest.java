@@ -38,7 +38,7 @@ class ClientMemoryTest {
     private static final int LIMIT = 2 << 20;
     private static final int CLIENTS = 40;
 
-    /** The memory that docs/one-log/operations.md tells operators to plan for. */
+    /** The memory that docs/one-log/capacity.md tells operators to plan for. */
     private static final int PEAK_BYTES_MAX = 2 * LIMIT + CLIENTS * (16 << 10);
 
     private static final String VALUE = "v".repeat(200_000);

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures the peak resident memory of three nodes on Linux, for the sizing advice in docs/one-log/operations.md. The
+ * Measures the peak resident memory of three nodes on Linux, for the sizing advice in docs/one-log/capacity.md. The
  * nodes take the state, and then overwrites while clients stall. One node misses the overwrites, and catches up.
  *
  * <p>Usage: {@code paxos-examples/benchmark ServerMemoryBenchmark EMPTY_DIR memory|disk MIB HEAP_MIB}.

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Checks the heap that {@code docs/one-log/operations.md} asks for, with a JSON state of 64 MiB in another JVM. */
+/** Checks the heap that {@code docs/one-log/capacity.md} asks for, with a JSON state of 64 MiB in another JVM. */
 @Tag("slow")
 class ValueHeapTest {
     private static final int STATE_MIB = 64;

@@ -106,7 +106,7 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
                 ? List.of()
                 : List.of("the next snapshot may not fit into the heap: it needs about " + (neededBytes >> 20)
                         + " MiB, and the heap has " + (heapBytesMax >> 20) + " MiB. Raise -Xmx on all members, or see"
-                        + " docs/one-log/operations.md#memory");
+                        + " docs/one-log/capacity.md#memory");
     }
 
     @Override
