@@ -3,10 +3,13 @@ package io.paxos;
 
 import static io.paxos.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.facade.ApiAccess;
 import io.paxos.testing.TestCluster;
 import java.nio.file.Files;
@@ -95,6 +98,7 @@ class AutoJoinTest {
 
         assertThrows(PaxosException.class, () -> cluster.node(1).awaitReady(Duration.ofSeconds(1)));
         cluster.nodes().forEach(node -> assertFalse(votes(node)));
+        awaitReason(cluster.node(1), "If no cluster exists yet, turn off join and delete this directory");
     }
 
     @Test
@@ -134,5 +138,32 @@ class AutoJoinTest {
         eventually("the end", () -> !stale.health().isLive());
         assertTrue(stale.awaitEnd().failed());
         assertTrue(stale.needsOperator());
+    }
+
+    @Test
+    void aNewNodeIsNotAdmittedWhileItIsALearner() {
+        cluster.startAll();
+        PaxosNode fourth = startEmpty(4, "n1,n2,n3,n4");
+        PaxosNode leader = cluster.leader();
+        var asLearner = MembershipChange.from(leader.status().membership()).addLearner(fourth.node());
+        assertInstanceOf(
+                MembershipOutcome.Done.class,
+                leader.changeMembership(asLearner, TIMEOUT).join());
+        fourth.awaitReady(TIMEOUT);
+
+        assertEquals(
+                List.of("this node has no vote yet"),
+                ApiAccess.api().probesOf(fourth).admissionObstacles().stream()
+                        .map(Problem::text)
+                        .toList());
+    }
+
+    @Test
+    void theVotersReportANewDirectoryThatLacksTheSetting() {
+        write(cluster.startAll().leader(), "a");
+        cluster.kill(cluster.node(3));
+        cluster.start(3, node -> node.autoJoin(false).join(true).directory(home.resolve("n3")));
+
+        awaitReason(cluster.leader(), "keep it running with automatic joins, or run `member replace n3`");
     }
 }

@@ -56,12 +56,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class FoundingAgreement {
 
+    /** With automatic joins, a greeting counts for this many intervals between greetings. */
+    private static final int GREETING_INTERVALS_MAX = 5;
+
     private final MemberId self;
     private final FoundingPlan plan;
     private final FoundingId idIfFounder;
     private final Timing timing;
     private final boolean joinsAutomatically;
     private final TreeMap<NodeId, MemberId> greetingSenders = new TreeMap<>();
+    private final TreeMap<NodeId, Long> greetingEndMillis = new TreeMap<>();
     private final TreeSet<NodeId> confirmed = new TreeSet<>();
     private @Nullable Founding adopted;
 
@@ -159,7 +163,22 @@ final class FoundingAgreement {
         }
     }
 
+    /**
+     * Suppose that B greets, and loses its directory long before C first starts. A founding with the old B could never
+     * be activated, and an operator would have to delete all directories.
+     */
+    private void forgetOldGreetings(long nowMillis) {
+        greetingEndMillis.forEach((node, endMillis) -> {
+            if (nowMillis > endMillis && !node.equals(self.node())) {
+                greetingSenders.remove(node);
+            }
+        });
+    }
+
     private void createIfAllGreeted(EffectsBuilder out) {
+        if (joinsAutomatically && adopted == null) {
+            forgetOldGreetings(out.nowMillis());
+        }
         if (!isFounder() || adopted != null || !greetingSenders.keySet().containsAll(plan.voters())) {
             return;
         }
@@ -263,6 +282,7 @@ final class FoundingAgreement {
                             + ": two foundings are in conflict");
         } else {
             greetingSenders.put(from.node(), from);
+            greetingEndMillis.put(from.node(), out.nowMillis() + GREETING_INTERVALS_MAX * timing.retransmitMillis());
             createIfAllGreeted(out);
         }
     }

@@ -234,7 +234,8 @@ public final class HealthReasons {
                     + " existing one needs one of its voters";
         }
         if (mode.isAutomatic() && cluster.membership() == null) {
-            return PlanMismatch.awaitsAdmission(status.node()) + "; asking " + status.waitingFor();
+            return PlanMismatch.awaitsAdmission(status.node()) + "; asking " + status.waitingFor()
+                    + ". If no cluster exists yet, turn off join and delete this directory, which can only join one";
         }
         if (mode.mayJoin() && cluster.membership() == null) {
             return "waits to be added: run `" + command + " add " + status.node() + " HOST:PORT"

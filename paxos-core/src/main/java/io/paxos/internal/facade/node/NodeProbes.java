@@ -27,7 +27,7 @@ public final class NodeProbes implements ServerProbes {
 
     @Override
     public List<Problem> admissionObstacles() {
-        if (lacksVote(node)) {
+        if (lacksVote(node) || awaitsPromotion()) {
             return List.of(ProblemCode.VOTE_LOST.problem(
                     node.configuration().joinsAutomatically()
                             ? "this node has no vote yet"
@@ -39,6 +39,18 @@ public final class NodeProbes implements ServerProbes {
                 ? List.of(
                         ProblemCode.CHANGE_PENDING.problem("the change that gives this node its vote is not complete"))
                 : List.of();
+    }
+
+    /** An automatic join first makes a new node a learner, which can replace no voter. */
+    private boolean awaitsPromotion() {
+        CheckedConfiguration configuration = node.configuration();
+        return configuration.joinsAutomatically()
+                && node.status().role() == NodeStatus.Role.LEARNER
+                && configuration
+                        .settings()
+                        .plan()
+                        .voters()
+                        .contains(node.status().node());
     }
 
     /** Until a change is complete, the cluster needs a quorum of the old voters. A new voter can replace none of them. */

@@ -36,6 +36,7 @@ public final class AutoJoin {
     private final DriverParts parts;
     private final KnownMembers members;
     private final PendingChanges changes;
+    private final FutureVoters futureVoters;
     private final Timing timing;
     private final Declarations declarations;
 
@@ -49,10 +50,11 @@ public final class AutoJoin {
     private long obstacleEndMillis;
     private volatile List<Problem> problems = List.of();
 
-    AutoJoin(DriverParts parts, KnownMembers members, PendingChanges changes) {
+    AutoJoin(DriverParts parts, KnownMembers members, PendingChanges changes, FutureVoters futureVoters) {
         this.parts = parts;
         this.members = members;
         this.changes = changes;
+        this.futureVoters = futureVoters;
         this.timing = parts.options.timing();
         this.declarations = new Declarations(timing);
     }
@@ -101,9 +103,7 @@ public final class AutoJoin {
         sendDeclaration(nowMillis);
         List<Problem> found = new ArrayList<>();
         boolean leads = parts.leaderMonitor.isSelfElected();
-        AutoJoinPlan plan = leads || followsLog
-                ? new AutoJoinPlan(members.history().current(), declared, declarations, parts.ports::isReachable)
-                : null;
+        AutoJoinPlan plan = leads || followsLog ? newPlan() : null;
         follow(leads ? plan : null);
         if (plan != null) {
             found.addAll(plan.problems());
@@ -112,6 +112,12 @@ public final class AutoJoin {
             found.add(obstacle);
         }
         problems = List.copyOf(found);
+    }
+
+    private AutoJoinPlan newPlan() {
+        var peers =
+                new AutoJoinPlan.PeerFacts(parts.ports::isReachable, futureVoters::hasCaughtUp, members.wipedVoters());
+        return new AutoJoinPlan(members.history().current(), declared, declarations, peers);
     }
 
     private void sendDeclaration(long nowMillis) {

@@ -20,29 +20,44 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Only a directory that has never voted gets a vote. Any other may be an old copy, or was removed on purpose.
  *   <li>A voter's new directory gets the vote once no voter hears the old one, unless a voter's list omits the node.
+ *   <li>Voters are replaced one at a time. A directory that has caught up goes first, so a stalled one delays no other.
  *   <li>A new node gets a vote once every voter runs and lists it.
  *   <li>While a listed node is missing, the voters grow only to an odd number. An even one tolerates no more failures.
  *   <li>No node is removed.
  * </ul>
  */
 final class AutoJoinPlan {
+    /**
+     * What this node knows about the others, besides their declarations.
+     *
+     * @param wipedVoters the voters under whose ids another directory has sent frames
+     */
+    record PeerFacts(Predicate<NodeId> isReachable, Predicate<MemberId> hasCaughtUp, List<NodeId> wipedVoters) {}
+
     private final Membership current;
     private final Declarations declarations;
-    private final Predicate<NodeId> isReachable;
+    private final PeerFacts peers;
     private final List<Problem> problems = new ArrayList<>();
+    private final List<MemberId> replacements = new ArrayList<>();
     private final List<MembershipEdits.Edit> edits = new ArrayList<>();
     private final List<MemberId> admitted = new ArrayList<>();
 
     /** @param declared the voters that this node declares */
-    AutoJoinPlan(Membership current, List<NodeId> declared, Declarations declarations, Predicate<NodeId> isReachable) {
+    AutoJoinPlan(Membership current, List<NodeId> declared, Declarations declarations, PeerFacts peers) {
         this.current = current;
         this.declarations = declarations;
-        this.isReachable = isReachable;
+        this.peers = peers;
         List<NodeId> voters = FoundingPlan.of(current).voters();
         describeDifferences(voters);
         current.voters().forEach(this::planReplacement);
-        if (edits.isEmpty()) {
+        if (replacements.isEmpty()) {
             planGrowth(declared.stream().filter(node -> !voters.contains(node)).toList());
+        } else {
+            MemberId first = replacements.stream()
+                    .filter(peers.hasCaughtUp())
+                    .findFirst()
+                    .orElse(replacements.get(0));
+            admit(MembershipEdits.EditKind.REPLACE, first);
         }
     }
 
@@ -81,13 +96,15 @@ final class AutoJoinPlan {
         List<Declared> successors = declarations.runningAs(node).stream()
                 .filter(each -> !each.sender().equals(voter))
                 .toList();
-        if (successors.isEmpty()) {
+        if (successors.isEmpty() && !peers.wipedVoters().contains(node)) {
             return;
         }
         MemberId successor = firstUnused(successors);
         List<NodeId> objectors = votersWhere(other -> !other.equals(voter) && objectsToReplacing(other, node));
         String obstacle;
-        if (declarations.isHeardByAVoter(node)) {
+        if (successors.isEmpty()) {
+            obstacle = "keep it running with automatic joins, or run `member replace " + node + "`";
+        } else if (declarations.isHeardByAVoter(node)) {
             obstacle = "it waits until the old one is silent. If two processes run as " + node + ", stop one";
         } else if (successor == null) {
             obstacle = "it has voted before. Start " + node + " with an empty directory";
@@ -97,9 +114,7 @@ final class AutoJoinPlan {
             obstacle = describeObjection(objectors, node);
         } else {
             obstacle = "it gets the vote when it has caught up";
-            if (edits.isEmpty()) {
-                admit(MembershipEdits.EditKind.REPLACE, successor);
-            }
+            replacements.add(successor);
         }
         problems.add(ProblemCode.VOTE_LOST.problem(node + " runs on another directory without a vote: " + obstacle));
     }
@@ -107,7 +122,7 @@ final class AutoJoinPlan {
     /** A voter that is down, and whose list is unknown, must not block a repair. */
     private boolean objectsToReplacing(MemberId voter, NodeId node) {
         Declared declared = declarations.latestOf(voter);
-        return declared == null ? isReachable.test(voter.node()) : !declared.lists(node);
+        return declared == null ? peers.isReachable().test(voter.node()) : !declared.lists(node);
     }
 
     private void planGrowth(List<NodeId> missing) {

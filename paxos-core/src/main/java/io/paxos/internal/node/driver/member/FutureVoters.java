@@ -9,6 +9,8 @@ import io.paxos.message.Message.DurableProgress;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
+import io.paxos.model.NodeId;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,9 @@ final class FutureVoters {
     /** This node's applied slot at each recent report, by time. */
     private final TreeMap<Long, Long> ownAppliedByTime = new TreeMap<>();
 
+    /** The directories without a vote whose last report showed a current state machine. */
+    private final Map<NodeId, MemberId> caughtUp = new TreeMap<>();
+
     private @Nullable Request request;
     private @Nullable Awaited awaited;
     private long awaitedUntilMillis;
@@ -72,6 +77,7 @@ final class FutureVoters {
         long applied =
                 report != null && report.sender().equals(from) ? report.state().applied() : 0;
         boolean isCurrent = applied >= Math.max(recentlyApplied(), history.lastChangeSlot());
+        caughtUp.compute(from.node(), (node, earlier) -> isCurrent ? from : null);
         reportToBrake(from, progress, applied, !isCurrent, history.current());
         return isCurrent
                 ? progress
@@ -81,6 +87,11 @@ final class FutureVoters {
                         progress.promised(),
                         progress.snapshotBytesReceived(),
                         progress.snapshotBytes());
+    }
+
+    /** Returns whether this directory could get a vote at once. Only a leader with an open request knows that. */
+    boolean hasCaughtUp(MemberId directory) {
+        return directory.equals(caughtUp.get(directory.node()));
     }
 
     /** The brake serves one member at a time: the first lagging one that the request gives a vote. */

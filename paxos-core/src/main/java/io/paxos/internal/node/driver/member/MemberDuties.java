@@ -110,7 +110,7 @@ public final class MemberDuties {
         this.preference = new LeaderPreference(parts.self.node(), parts.options.preferredLeaders(), timing);
         this.futureVoters = new FutureVoters(memberStates, parts);
         this.changes = new PendingChanges(parts, members, futureVoters, timing);
-        this.autoJoin = new AutoJoin(parts, members, changes);
+        this.autoJoin = new AutoJoin(parts, members, changes, futureVoters);
         this.applyLag = new ApplyLag(timing);
         this.service = new ServiceJudge(parts, rivals, settings, () -> removed, snapshots::floor);
         this.survey = new VoterSurvey(timing);
