@@ -34,7 +34,8 @@ final class ClientAutoConfiguration {
     static final class IsWanted implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return isConfigured(new PaxosProperties(context.getEnvironment()));
+            var properties = new PaxosProperties(context.getEnvironment());
+            return isConfigured(properties) || new PropertyNames(properties).resemblesRemoteAddresses();
         }
     }
 

@@ -26,6 +26,8 @@ import org.springframework.core.env.Environment;
  * simpler, but Spring's AOT processing evaluates conditions during the build.
  */
 final class PortBeans {
+    static final String ADMIN_BEAN = "paxosAdminServer";
+
     private static final String LOOPBACK = "127.0.0.1";
 
     private final PaxosProperties properties;
@@ -39,7 +41,7 @@ final class PortBeans {
     }
 
     /** The port opens before the node starts, so that it answers probes while a large state is restored. */
-    @Bean
+    @Bean(ADMIN_BEAN)
     @Lazy(false)
     @ConditionalOnMissingBean
     @Nullable
@@ -52,9 +54,7 @@ final class PortBeans {
         admin.readiness(lifecycle::readinessObstacles);
         customizers.forEach(each -> each.admin(admin));
         try {
-            AdminServer server = admin.start();
-            lifecycle.afterStart(server::attach);
-            return server;
+            return admin.start();
         } catch (IOException failed) {
             throw new PropertyException("paxos.admin-host or paxos.admin-port: " + failed.getMessage(), failed);
         }

@@ -76,6 +76,15 @@ record PropertyNames(PaxosProperties properties) {
                 });
     }
 
+    /**
+     * Returns whether a property looks like {@code paxos.remote.addresses}. Other names there do not count, because an
+     * application without a node may use them.
+     */
+    boolean resemblesRemoteAddresses() {
+        return writtenNames("paxos.remote").filter(name -> !isKnown(name)).anyMatch(name -> name.toString()
+                .matches("paxos\\.remote\\.ad+res+(es)?(\\[\\d+])?"));
+    }
+
     /** Returns whether an environment variable begins like a property, but is none. */
     private static boolean isMisspelt(String variable) {
         String written = variable.substring("PAXOS_".length())

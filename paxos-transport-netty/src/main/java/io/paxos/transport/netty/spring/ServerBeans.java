@@ -179,7 +179,11 @@ final class ServerBeans {
 
     private <S extends PaxosServer> S manage(Supplier<S> preparation) {
         // Spring closes this bean before the admin port, which has answered probes since before a long restore.
-        beans.getBeanProvider(AdminServer.class).forEach(unused -> {});
+        // An admin port with another name belongs to the application, and may depend on this bean.
+        if (beans.containsBean(PortBeans.ADMIN_BEAN)
+                && beans.getBean(PortBeans.ADMIN_BEAN) instanceof AdminServer admin) {
+            lifecycle.afterStart(admin::attach);
+        }
         S server = PropertyWording.explaining(preparation);
         lifecycle.manage(server);
         return server;

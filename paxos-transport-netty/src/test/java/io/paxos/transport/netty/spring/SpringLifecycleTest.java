@@ -30,6 +30,7 @@ import io.paxos.transport.netty.admin.HttpAnswer;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,11 +42,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeansException;
 import org.springframework.boot.ExitCodeGenerator;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
 
 /** When the node starts and ends, and what its probes show meanwhile. */
 class SpringLifecycleTest extends SpringFixture {
@@ -251,5 +254,28 @@ class SpringLifecycleTest extends SpringFixture {
 
         var failure = assertThrows(PropertyException.class, () -> AheadOfTimeCheck.check(context));
         assertTrue(failure.getMessage().startsWith("paxos.auto-start: it decides which beans exist"));
+    }
+
+    static final class OwnAdminPort {
+        @Bean
+        AdminServer admin(PaxosNode node) throws IOException {
+            return AdminServer.on("127.0.0.1", 0).server(node).start();
+        }
+    }
+
+    static final class ReplacedAdminPort {
+        @Bean
+        AdminServer paxosAdminServer() throws IOException {
+            return AdminServer.on("127.0.0.1", 0).start();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {OwnAdminPort.class, ReplacedAdminPort.class})
+    void theApplicationMayOpenTheAdminPortItself(Class<?> configuration) {
+        start(Accounts.class, configuration);
+
+        int port = context.getBean(AdminServer.class).localAddress().getPort();
+        eventually("readiness", () -> HttpAnswer.get(port, "/ready").code() == 200);
     }
 }

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
@@ -237,5 +238,15 @@ class SpringPropertiesTest extends SpringFixture {
                 .health()
                 .getStatus()
                 .getCode();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"paxos.remote.address", "paxos.remote.adresses"})
+    void misspeltAddressesOfTheClientAreNamed(String name) {
+        properties.clear();
+        properties.put(name, "127.0.0.1:1");
+
+        String failure = failureOf();
+        assertTrue(failure.startsWith(name + ": unknown"), failure);
     }
 }
