@@ -22,7 +22,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Measures a restart and a join of a server process, as multiples of their <em>floor</em>. That is the sum of a restart
+ * Measures a restart and a join of a server process, as multiples of their <em>baseline</em>. That is the sum of a restart
  * without a state, a forced write of the state's size, and filling that much new memory. Three servers with the default
  * settings take 200 writes per second meanwhile. Each time includes the start of the JVM.
  *
@@ -56,7 +56,7 @@ final class JoinBenchmark {
                 double copySeconds = benchmark.timeForcedWrite();
                 double tcpSeconds = benchmark.timeTcpCopy();
                 double memorySeconds = benchmark.timeNewMemory();
-                double floorSeconds = emptySeconds + copySeconds + memorySeconds;
+                double baselineSeconds = emptySeconds + copySeconds + memorySeconds;
                 System.out.printf(
                         Locale.ROOT,
                         "empty restart %.2f s; forced write %.2f s; new memory %.2f s; TCP copy %.2f s%n",
@@ -64,11 +64,11 @@ final class JoinBenchmark {
                         copySeconds,
                         memorySeconds,
                         tcpSeconds);
-                benchmark.join("join", CurrentServer.program(), floorSeconds);
+                benchmark.join("join", CurrentServer.program(), baselineSeconds);
                 if (arguments.length > 3) {
-                    benchmark.join("join of the other jar", List.of("-jar", arguments[3]), floorSeconds);
+                    benchmark.join("join of the other jar", List.of("-jar", arguments[3]), baselineSeconds);
                 }
-                benchmark.restart(floorSeconds);
+                benchmark.restart(baselineSeconds);
             }
         }
     }
@@ -161,10 +161,11 @@ final class JoinBenchmark {
         }
     }
 
-    private void join(String name, List<String> program, double floorSeconds) throws IOException, InterruptedException {
+    private void join(String name, List<String> program, double baselineSeconds)
+            throws IOException, InterruptedException {
         int leader = cluster.awaitLeader();
         cluster.member(leader, "list"); // loads the command's classes before the measurement
-        measure(name, floorSeconds, () -> {
+        measure(name, baselineSeconds, () -> {
             cluster.start(JOINING, program, cluster.joinOptions(JOINING));
             cluster.member(leader, "add n4 " + cluster.memberAddress(JOINING) + " --wait 600")
                     .assertSucceeded();
@@ -180,23 +181,23 @@ final class JoinBenchmark {
         cluster.wipe(JOINING);
     }
 
-    private void restart(double floorSeconds) throws InterruptedException {
+    private void restart(double baselineSeconds) throws InterruptedException {
         int follower = (cluster.awaitLeader() + 1) % KvCluster.NODES;
         cluster.kill(follower);
-        measure("restart", floorSeconds, () -> {
+        measure("restart", baselineSeconds, () -> {
             cluster.start(follower);
             cluster.awaitReady(follower);
         });
     }
 
-    private void measure(String name, double floorSeconds, Runnable action) throws InterruptedException {
+    private void measure(String name, double baselineSeconds, Runnable action) throws InterruptedException {
         KvLoad load = KvLoad.random(cluster.port(cluster.awaitLeader()), WRITES_PER_SECOND, keys());
         long startNanos = System.nanoTime();
         action.run();
         double seconds = secondsSince(startNanos);
         load.stop();
         System.out.printf(
-                Locale.ROOT, "%s %.1f s = %.1f x the floor; %s%n", name, seconds, seconds / floorSeconds, load);
+                Locale.ROOT, "%s %.1f s = %.1f x the baseline; %s%n", name, seconds, seconds / baselineSeconds, load);
     }
 
     private static double secondsSince(long nanos) {

@@ -46,7 +46,7 @@ class TutorialIT {
                 ```
                 ```console
                 $ mvn -q compile
-                $ touch totals; for n in n1 n2 n3; do java -Dnew=true Counter $n >> totals 2>> $n.log & done
+                $ touch totals; for n in n1 n2 n3; do java Counter $n >> totals 2>> $n.log & done
                 $ until [ $(wc -l < totals) = 3 ]; do sleep 0.1; done; sort totals
                 1
                 2
