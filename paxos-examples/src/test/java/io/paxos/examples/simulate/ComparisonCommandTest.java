@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +45,7 @@ class ComparisonCommandTest {
     @Test
     void documentedTablesAreTheOutputOfTheirCommands() throws IOException {
         String page = Files.readString(PAGE);
-        assertEquals(1, EXAMPLE.matcher(page).results().count());
+        assertEquals(3, EXAMPLE.matcher(page).results().count());
         String current = EXAMPLE.matcher(page)
                 .replaceAll(example -> Matcher.quoteReplacement(page.substring(example.start(), example.start(2))
                         + run(0, example.group(1)).split("\n\n", -1)[1] + "\n```"));
@@ -54,30 +55,24 @@ class ComparisonCommandTest {
         assertTrue(page.equals(current), "run with -Dtables.rewrite=true, and review the text of " + PAGE);
     }
 
-    @Test
-    void epaxosIsFasterFarFromTheLeaderAndSlowerAfterAConflict() {
-        String output = run(
-                0,
-                "--protocol multi,epaxos --conflicts 10 --rate 100"
-                        + " --regions 'us:n1 eu:n2 sa:n3 ap:n4 au:n5"
-                        + " us-eu=80ms us-sa=120ms us-ap=150ms us-au=200ms eu-sa=180ms"
-                        + " eu-ap=220ms eu-au=280ms sa-ap=260ms sa-au=300ms ap-au=110ms'");
+    /** The text of the page varies one flag of a documented command, and states the median that results. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1 | --rate 2       | --rate 20                          | (?s)\\nfast .*?us | the median in `us` is %s ms
+            1 | --rate 2       | --rate 20                          | (?s)\\nmulti .*?us | against %s ms for Multi-Paxos
+            2 | --conflicts 10 | --conflicts 100                    | \\nepaxos | its median is %s ms
+            2 | --conflicts 10 | --conflicts 100 --answer-at-commit | \\nepaxos | and leaves %s ms
+            """)
+    void documentedMediansAreThoseOfTheirFlags(int example, String flag, String otherFlag, String row, String sentence)
+            throws IOException {
+        String page = Files.readString(PAGE);
+        String command = EXAMPLE.matcher(page).results().toList().get(example).group(1);
 
-        assertEquals("""
-                protocol  consensus_latency_ms p50    p99  proposal_rejection_rate  throughput_rps  availability_pct
-                multi                        243.1  324.0                    0.000           100.7             100.0
-                  us                         121.8  122.9                    0.000            20.4             100.0
-                  eu                         202.9  204.3                        -            18.4             100.0
-                  sa                         242.9  244.4                        -            19.3             100.0
-                  ap                         272.9  274.5                        -            20.5             100.0
-                  au                         322.9  324.2                        -            22.1             100.0
-                epaxos                       182.8  517.2                    0.069           100.9             100.0
-                  us                         123.0  468.2                    0.043            20.4             100.0
-                  eu                         183.1  506.1                    0.075            18.5             100.0
-                  sa                         183.0  526.7                    0.091            19.3             100.0
-                  ap                         153.0  499.9                    0.056            20.6             100.0
-                  au                         203.1  540.9                    0.079            22.1             100.0
-                """, output.split("\n\n", -1)[1] + "\n");
+        Matcher median = Pattern.compile(row + " +([\\d.]+)").matcher(run(0, command.replace(flag, otherFlag)));
+
+        assertTrue(median.find());
+        String expected = sentence.formatted(String.format(Locale.ROOT, "%,.0f", Double.parseDouble(median.group(1))));
+        assertTrue(page.replace('\n', ' ').contains(expected), expected);
     }
 
     @ParameterizedTest
