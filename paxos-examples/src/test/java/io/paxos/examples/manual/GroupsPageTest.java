@@ -14,22 +14,35 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Compiles the Java code of the pages on building and operating a service. */
 @Tag("slow")
 class GroupsPageTest {
-    /** The parameters are the names that the pages introduce in their text. */
+    /** The parameters and static members are the names that the pages introduce in their text. */
     private static final String PROGRAM = """
             import io.paxos.*;
             import io.paxos.model.*;
             import io.paxos.testing.*;
+            import io.paxos.transaction.*;
             import io.paxos.transport.netty.*;
             import io.paxos.transport.netty.admin.*;
             import io.paxos.transport.netty.client.*;
             import java.nio.file.Path;
-            import java.time.Duration;
+            import java.time.*;
             import java.util.List;
             import java.util.concurrent.*;
+            import java.util.function.IntFunction;
+            import org.springframework.context.annotation.*;
 
             final class Orders implements StateMachine {
 
                 public byte[] apply(Entry entry) { return entry.command(); }
+
+                static byte[] withdraw(String account, long cents) { return new byte[0]; }
+
+                static byte[] deposit(String account, long cents) { return new byte[0]; }
+
+                static byte[] balance(String account) { return new byte[0]; }
+
+                static byte[] sumOfBalances;
+                static HostBuilder<Orders> builder;
+                static ScheduledExecutorService scheduler;
 
                 static void run(%s) throws Exception {
                     %s
@@ -39,17 +52,20 @@ class GroupsPageTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            groups/embedding   | PaxosHost<Orders> host, byte[] command, byte[] query
-            groups/hosts       | PaxosHost<Orders> host
-            groups/backup      | PaxosHost<Orders> host
-            one-log/backup     | PaxosNode node, Path file
-            one-log/guarantees | ReplicatedLog log, byte[] command
-            one-log/membership | PaxosNode node
-            one-log/reads      | ReplicatedLog log, byte[] query
+            groups/embedding     | PaxosHost<Orders> host, byte[] command, byte[] query
+            groups/across-groups | PaxosHost<Orders> host, Entry entry
+            groups/commit-time   | PaxosHost<?> host, ReplicatedLog log, Instant time, byte[] query
+            groups/hosts         | PaxosHost<Orders> host
+            groups/backup        | PaxosHost<Orders> host
+            one-log/backup       | PaxosNode node, Path file
+            one-log/guarantees   | ReplicatedLog log, byte[] command
+            one-log/membership   | PaxosNode node
+            one-log/reads        | ReplicatedLog log, byte[] query
             """)
     void theSnippetsCompile(String page, String parameters, @TempDir Path project) throws IOException {
         List<String> snippets = MarkdownPage.read("docs/" + page + ".md").codeBlocks("java");
         assertFalse(snippets.isEmpty());
-        SnippetCompiler.compile(List.of(PROGRAM.formatted(parameters, String.join("", snippets))), project);
+        String program = PROGRAM.formatted(parameters, String.join("", snippets));
+        SnippetCompiler.compile(List.of(program), ShopProject.CLASS_PATH, project);
     }
 }
