@@ -34,8 +34,7 @@ final class ClientAutoConfiguration {
     static final class IsWanted implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            var properties = new PaxosProperties(context.getEnvironment());
-            return isConfigured(properties) || new PropertyNames(properties).resemblesRemoteAddresses();
+            return isConfigured(new PaxosProperties(context.getEnvironment()));
         }
     }
 

@@ -43,7 +43,10 @@ record MemberSetup(
         ClusterId cluster = properties.require("cluster", String.class, ClusterId::new);
         NettyTransportBuilder transport = NettyTransport.builder();
         Map<NodeId, Address> peers = properties.peers(list -> addPeers(list, transport));
-        NodeId node = properties.require("node", String.class, name -> idOf(name.strip(), peers));
+        NodeId node = properties
+                .find("node", String.class, name -> idOf(name.strip(), peers))
+                .orElseThrow(
+                        () -> new PropertyException("paxos.node: missing; a test needs @TemporaryNode instead", null));
         List<NodeId> voters =
                 properties.findList("voters", MemberSetup::parseIds).orElse(List.copyOf(peers.keySet()));
         Path directory = properties.require("directory", String.class, PropertyPaths::parseDirectory);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.spring;
 
+import static io.paxos.internal.base.Checks.checkArgument;
 import static java.util.function.Function.identity;
 import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
 
 import io.paxos.transport.netty.internal.connect.ServiceLinks;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +84,8 @@ final class PaxosProperties {
     <T, R> Optional<R> find(String name, Class<T> type, Function<T, R> use) {
         return naming(name, type, () -> {
             String text = binder.bind("paxos." + name, String.class).orElse("");
+            checkArgument(
+                    type != Duration.class || !text.strip().matches("\\d+"), "it needs a unit, such as 500ms or 5s");
             return text.isBlank()
                     ? Optional.empty()
                     : Optional.of(use.apply(binder.bind("paxos." + name, type).get()));

@@ -7,6 +7,8 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /** The start has failed. The message names the property to correct. */
 final class PropertyException extends IllegalArgumentException {
+    static final String ACTION = "Correct the configuration. See docs/one-log/spring-boot.md";
+
     private static final long serialVersionUID = 1L;
 
     PropertyException(String message, @Nullable Throwable cause) {
@@ -17,8 +19,7 @@ final class PropertyException extends IllegalArgumentException {
     static final class Analyzer extends AbstractFailureAnalyzer<PropertyException> {
         @Override
         protected FailureAnalysis analyze(Throwable failure, PropertyException cause) {
-            String action = "Correct the configuration. See docs/one-log/spring-boot.md";
-            return new FailureAnalysis(cause.getMessage(), action, cause);
+            return new FailureAnalysis(cause.getMessage(), ACTION, cause);
         }
     }
 }

@@ -61,14 +61,14 @@ record PropertyNames(PaxosProperties properties) {
     private static final Pattern RESERVED =
             Pattern.compile("aut|clu|nod|vot|pee|dir|for|rej|joi|gro|tls|adm|onf|exi|clienttls|remotetls");
 
+    /** The variables of the command-line tool, which may run in the same container. */
+    private static final Pattern OF_THE_TOOL = Pattern.compile("PAXOS_(KV_.*|USER|PASSWORD)");
+
     /** @param prefix the names to check, such as {@code paxos} */
     void rejectUnknown(String prefix) {
-        Stream<String> variables = properties.sources().stream()
-                .flatMap(source -> source instanceof SystemEnvironmentPropertySource system
-                        ? Stream.of(system.getPropertyNames())
-                        : Stream.empty())
-                .filter(name -> name.startsWith(prefix.toUpperCase(Locale.ROOT).replace('.', '_') + "_"));
-        Stream<String> misspelt = variables.filter(name -> isMisspelt(name) && !isInPlaceholder(name));
+        Stream<String> misspelt = unknownVariables(prefix).stream()
+                .filter(name ->
+                        RESERVED.matcher(normalize(name).replace("_", "")).lookingAt());
         Stream.concat(writtenNames(prefix).filter(name -> !isKnown(name)), misspelt)
                 .findFirst()
                 .ifPresent(name -> {
@@ -76,27 +76,33 @@ record PropertyNames(PaxosProperties properties) {
                 });
     }
 
-    /**
-     * Returns whether a property looks like {@code paxos.remote.addresses}. Other names there do not count, because an
-     * application without a node may use them.
-     */
-    boolean resemblesRemoteAddresses() {
-        return writtenNames("paxos.remote").filter(name -> !isKnown(name)).anyMatch(name -> name.toString()
-                .matches("paxos\\.remote\\.ad+res+(es)?(\\[\\d+])?"));
+    /** Returns the environment variables with the prefix that no property reads. The application itself may. */
+    List<String> unknownVariables(String prefix) {
+        return properties.sources().stream()
+                .flatMap(source -> source instanceof SystemEnvironmentPropertySource system
+                        ? Stream.of(system.getPropertyNames())
+                        : Stream.empty())
+                .filter(name -> name.startsWith(prefix.toUpperCase(Locale.ROOT).replace('.', '_') + "_"))
+                .filter(name -> !isKnownVariable(name) && !isInPlaceholder(name))
+                .sorted()
+                .toList();
     }
 
-    /** Returns whether an environment variable begins like a property, but is none. */
-    private static boolean isMisspelt(String variable) {
-        String written = variable.substring("PAXOS_".length())
+    private static String normalize(String variable) {
+        return variable.substring("PAXOS_".length())
                 .toLowerCase(Locale.ROOT)
                 .replace('-', '_')
                 .replaceFirst("^(voters|peers|remote_addresses)(_n?\\d+_?|\\[\\d+])$", "$1");
-        boolean isKnown = ALL.stream()
-                .map(name -> name.replace('.', '_'))
-                .anyMatch(name -> written.equals(name.replace('-', '_')) || written.equals(name.replace("-", "")));
-        return !isKnown
-                && !variable.matches(".*_(SERVICE_(HOST|PORT.*)|PORT(_\\d.*)?)")
-                && RESERVED.matcher(written.replace("_", "")).lookingAt();
+    }
+
+    private static boolean isKnownVariable(String variable) {
+        String written = normalize(variable);
+        return OF_THE_TOOL.matcher(variable).matches()
+                || variable.matches(".*_(SERVICE_(HOST|PORT.*)|PORT(_\\d.*)?)")
+                || ALL.stream()
+                        .map(name -> name.replace('.', '_'))
+                        .anyMatch(name ->
+                                written.equals(name.replace('-', '_')) || written.equals(name.replace("-", "")));
     }
 
     /** Returns whether a property uses the variable, as in {@code paxos.node=${PAXOS_NODE_ID}}. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -57,9 +58,18 @@ final class ServerBeans {
         this.beans = beans;
         this.lifecycle = lifecycle;
         this.isTemporary = properties.isTemporary();
-        new PropertyNames(properties).rejectUnknown("paxos");
+        checkNames(new PropertyNames(properties));
         if (!properties.startsServer()) {
             throw AheadOfTimeCheck.changedSinceTheBuild("auto-start");
+        }
+    }
+
+    private static void checkNames(PropertyNames names) {
+        names.rejectUnknown("paxos");
+        List<String> ignored = names.unknownVariables("paxos");
+        if (!ignored.isEmpty()) {
+            LoggerFactory.getLogger(PaxosProperties.class)
+                    .warn("the node ignores the variables {}; its properties are {}", ignored, PropertyNames.ALL);
         }
     }
 

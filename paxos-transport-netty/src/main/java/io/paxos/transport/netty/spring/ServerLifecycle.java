@@ -3,12 +3,14 @@ package io.paxos.transport.netty.spring;
 
 import static java.util.function.Function.identity;
 
+import io.paxos.PaxosException;
 import io.paxos.PaxosServer;
 import io.paxos.internal.facade.ApiAccess;
 import io.paxos.internal.facade.DeferredStart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +46,8 @@ final class ServerLifecycle implements SmartLifecycle, ApplicationListener<Appli
     /** Code that starts applications in a JVM which belongs to something else: a test, or a container with a WAR. */
     private static final Pattern GUEST_LAUNCHER = Pattern.compile(
             "org\\.springframework\\.(test\\.|boot\\.test\\.|boot\\..*\\.SpringBootServletInitializer).*");
+
+    private static final Duration TEMPORARY_START_MAX = Duration.ofSeconds(30);
 
     private final ApplicationContext context;
     private final boolean exitsOnFailure;
@@ -152,7 +156,19 @@ final class ServerLifecycle implements SmartLifecycle, ApplicationListener<Appli
     @Override
     public void start() {
         startServer();
+        if (temporaryDirectory != null) {
+            server().ifPresent(ServerLifecycle::awaitLeadership);
+        }
         isRunning = true;
+    }
+
+    /** A lone node that is ready also leads, so a test can rely on {@code isLeader}. Its calls report any failure. */
+    private static void awaitLeadership(PaxosServer lone) {
+        try {
+            lone.awaitReady(TEMPORARY_START_MAX);
+        } catch (PaxosException notReady) {
+            LOG.debug("the temporary node is not ready", notReady);
+        }
     }
 
     @Override

@@ -367,7 +367,7 @@ class PaxosAutoConfigurationTest extends SpringFixture {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             cluster           |               | paxos.cluster: missing
-            node              |               | paxos.node: missing
+            node              |               | paxos.node: missing; a test needs @TemporaryNode instead
             bind              | 7201          | paxos.bind: '7201' is not of the form host:port.*
             advertise         | 0.0.0.0:7201  | paxos.advertise: .* is a wildcard.*
             heartbeat         | 2s            | paxos.heartbeat: .* set paxos.election-timeout with at least 6000 ms.*

@@ -190,6 +190,7 @@ class SpringLifecycleTest extends SpringFixture {
         start(Accounts.class, AnnotatedTest.class);
         Path directory = context.getBean(PaxosNode.class).configuration().directory();
 
+        assertTrue(context.getBean(PaxosNode.class).isLeader());
         assertEquals(5, deposit(context.getBean(ReplicatedLog.class)));
         assertNotEquals(1, context.getBean(AdminServer.class).localAddress().getPort());
         assertNotEquals(

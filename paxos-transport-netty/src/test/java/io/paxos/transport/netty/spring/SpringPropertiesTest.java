@@ -4,6 +4,7 @@ package io.paxos.transport.netty.spring;
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.BeansException;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
@@ -240,13 +241,34 @@ class SpringPropertiesTest extends SpringFixture {
                 .getCode();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"paxos.remote.address", "paxos.remote.adresses"})
-    void misspeltAddressesOfTheClientAreNamed(String name) {
-        properties.clear();
-        properties.put(name, "127.0.0.1:1");
+    record Caller(ReplicatedLog log) {}
 
-        String failure = failureOf();
-        assertTrue(failure.startsWith(name + ": unknown"), failure);
+    @Test
+    void anApplicationThatLacksItsLogLearnsTheProperties() {
+        properties.clear();
+        properties.put("paxos.remote.adresses", "127.0.0.1:1");
+
+        Throwable failure = assertThrows(BeansException.class, () -> start(Caller.class));
+
+        assertEquals(
+                "The application needs a ReplicatedLog bean, and has none. Declare a StateMachine bean and set"
+                        + " paxos.auto-start=true, or set paxos.remote.addresses",
+                new MissingLogAnalyzer().analyze(failure).getDescription());
+    }
+
+    @Test
+    void aDurationNeedsAUnit() {
+        properties.put("paxos.submit-timeout", "5");
+
+        assertEquals("paxos.submit-timeout: it needs a unit, such as 500ms or 5s", failureOf(Accounts.class));
+    }
+
+    @Test
+    void variablesThatNoPropertyReadsAreListed() {
+        setVariables(Map.of("PAXOS_SSL_BUNDLE", "m", "PAXOS_BIND", "", "PAXOS_KV_ID", "n1", "PAXOS_DATA_DIR", "/data"));
+
+        assertEquals(
+                List.of("PAXOS_DATA_DIR", "PAXOS_SSL_BUNDLE"),
+                new PropertyNames(new PaxosProperties(context.getEnvironment())).unknownVariables("paxos"));
     }
 }
