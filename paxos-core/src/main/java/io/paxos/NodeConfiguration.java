@@ -77,7 +77,8 @@ public final class NodeConfiguration {
             throw SettingsAtFault.mark(new IllegalArgumentException("directory: " + pathProblem), "directory");
         }
         Transport transport = requirePresent("transport", builder.transport);
-        String obstacle = new MemberChecks(node, plan, transport).firstStartObstacle(join, builder.rejoin);
+        String obstacle = new MemberChecks(node, plan, transport)
+                .firstStartObstacle(StartMode.of(join, builder.autoJoin), builder.rejoin);
         if (obstacle != null && DirectoryProbes.isUnformatted(directory)) { // start() checks any other
             throw NodeStarter.firstStartFailure(obstacle, join, builder.rejoin);
         }

@@ -166,4 +166,13 @@ class AutoJoinTest {
 
         awaitReason(cluster.leader(), "keep it running with automatic joins, or run `member replace n3`");
     }
+
+    @Test
+    void aNodeThatIsMissingFromItsOwnListDoesNotStart() {
+        var refused = assertThrows(IllegalArgumentException.class, () -> startEmpty(4, "n1,n2,n3"));
+
+        assertEquals(
+                "node: n4 is not one of the voters [n1, n2, n3]. To add it, list it with its address on all members",
+                refused.getMessage());
+    }
 }

@@ -266,7 +266,7 @@ final class FoundingAgreement {
         } else if (greeting.configuration() != plan.checksum()) {
             reportConflict(
                     out,
-                    from + " is configured with another founding plan than this node: " + plan.describe()
+                    from + " is configured with another founding plan than this node, which has " + plan.describe()
                             + "; every founding member must be configured alike");
         } else if (adopted != null && !adopted.membership().isVoter(from)) {
             reportConflict(

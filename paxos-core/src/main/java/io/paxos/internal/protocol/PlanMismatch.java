@@ -12,6 +12,13 @@ public final class PlanMismatch {
 
     private PlanMismatch() {}
 
+    /** Returns the advice for an empty node that waits for the other configured members. */
+    public static String adviceWhileFounding(StartMode mode) {
+        return mode.isAutomatic()
+                ? "A new cluster needs all listed members. To join an existing one, its voters must list this node"
+                : JOIN_ADVICE;
+    }
+
     /** Returns the text for an empty node with automatic joins, which no cluster has accepted yet. */
     public static String awaitsAdmission(NodeId self) {
         return "waits for its admission: every voter must list " + self + ". The health of a voter shows any obstacle";

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
         description = {
             "Makes a new cluster from a backup, or from the directory of a survivor.",
             "Stop all old members first. The new cluster has one voter, so restore on one machine only.",
-            "Start the others empty with --join, and add them with 'member add'."
+            "Start the others empty. Without automatic joins, use --join and 'member add'."
         })
 public final class RestoreCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--from", required = true, paramLabel = "FILE|DIR")
@@ -85,7 +85,8 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
                 .ifPresent(name -> console.printResult("The new cluster has one log, with only group " + name.group()
                         + " of " + name.cluster() + ". To return that group to its cluster, use 'group restore'."));
         console.printResult("Restore only once: each restore makes a separate cluster.");
-        console.printResult("Start the others empty with --join or join(true), and add them with 'member add'.");
+        console.printResult(
+                "Start the others empty. Without automatic joins, use --join or join(true), and 'member add'.");
         return 0;
     }
 

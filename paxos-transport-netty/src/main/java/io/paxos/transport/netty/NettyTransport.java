@@ -26,6 +26,7 @@ import io.paxos.transport.netty.internal.connect.NettyVersion;
 import io.paxos.transport.netty.internal.connect.SharedLoops;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.guard.UnidentifiedConnections;
+import io.paxos.transport.netty.internal.member.DuplicateNodes;
 import io.paxos.transport.netty.internal.member.HandshakeInfo;
 import io.paxos.transport.netty.internal.member.MemberPort;
 import io.paxos.transport.netty.internal.member.MemberTls;
@@ -203,6 +204,7 @@ public final class NettyTransport implements Transport, PieceLender {
                 limits,
                 directory,
                 new PeerRegistry(greeting, directory),
+                new DuplicateNodes(limits, System::nanoTime),
                 new UnidentifiedConnections(limits.unidentifiedConnectionsMax()),
                 metrics,
                 warnings,
@@ -399,6 +401,7 @@ public final class NettyTransport implements Transport, PieceLender {
             addressProblem.ifPresent(problems::add);
         }
         problems.addAll(current.links().sizeProblems());
+        problems.addAll(current.local().duplicates().problems());
         return problems;
     }
 

@@ -65,6 +65,20 @@ class ForgedHelloTest {
     }
 
     @Test
+    void theHealthNamesANodeThatRunsTwice() throws Exception {
+        try (TlsCluster cluster = new TlsCluster(directory)) {
+            cluster.startAll(TlsMode.OFF);
+            cluster.awaitConnected();
+            try (RawConnection second = RawConnection.to(cluster.port(N1), null)) {
+                assertInstanceOf(ControlFrame.Refusal.class, second.exchange(helloOf(OTHER_INCARNATION, 1)));
+            }
+
+            String reasons = cluster.node(N1).health().reasons().toString();
+            assertTrue(reasons.contains("two processes run as n2"), reasons);
+        }
+    }
+
+    @Test
     void evenWithoutTlsAVoterDisplacesAForgedIncarnation() throws Exception {
         try (TlsCluster cluster = new TlsCluster(directory)) {
             cluster.startAll(TlsMode.OFF);

@@ -170,7 +170,8 @@ public final class HealthReasons {
             reason += "; " + String.join("; ", unreachable);
         }
         if (!cluster.replacedVoters().isEmpty()) {
-            reason += "; voters " + cluster.replacedVoters() + " run on new directories and have no vote";
+            reason += "; voters " + cluster.replacedVoters() + " run on new directories and have no vote"
+                    + ". If the others are no quorum, mount the old directories, or restore the cluster";
         }
         return reason;
     }
@@ -230,8 +231,7 @@ public final class HealthReasons {
             return cluster.rivalReason(command);
         }
         if (mode.isAutomatic() && status.role() == NodeStatus.Role.FOUNDING) {
-            return "waits for " + status.waitingFor() + ": a new cluster needs all listed members, and joining an"
-                    + " existing one needs one of its voters";
+            return "waits for " + status.waitingFor() + ". " + PlanMismatch.adviceWhileFounding(mode);
         }
         if (mode.isAutomatic() && cluster.membership() == null) {
             return PlanMismatch.awaitsAdmission(status.node()) + "; asking " + status.waitingFor()

@@ -4,6 +4,7 @@ package io.paxos.internal.facade.node;
 import static io.paxos.internal.protocol.PlanMismatch.JOIN_ADVICE;
 
 import io.paxos.internal.protocol.PlanMismatch;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
 import io.paxos.model.Membership;
@@ -82,7 +83,12 @@ public record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) 
     }
 
     /** Returns why the node cannot start on a directory that belongs to no cluster yet, or null if it can. */
-    public @Nullable String firstStartObstacle(boolean join, boolean rejoin) {
+    public @Nullable String firstStartObstacle(StartMode mode, boolean rejoin) {
+        boolean join = !mode.mayFound();
+        if (mode == StartMode.AUTO_JOIN && !plan.voters().contains(self) && !plan.isLearner(self)) {
+            return "node: " + self + " is not one of the voters " + plan.voters() + ". To add it, list it with its"
+                    + " address on all members";
+        }
         if (self.isNone() || !(join || plan.voters().contains(self) || plan.isLearner(self))) {
             return "node: " + self + " is not one of the founding voters " + plan.voters()
                     + (plan.learners().isEmpty() ? "" : ", nor of the founding learners " + plan.learners()) + ". "

@@ -26,6 +26,7 @@ import io.paxos.internal.node.runtime.report.FreeSpaceGauge;
 import io.paxos.internal.node.time.NodeTime;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeStart;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.journal.Journal;
 import io.paxos.journal.JournalDamage;
 import io.paxos.journal.JournalException;
@@ -176,7 +177,7 @@ public final class NodeStarter {
     private static void checkMembers(CheckedConfiguration configuration, DurableState recovered) {
         MemberChecks checks = MemberChecks.of(configuration);
         Founding founding = recovered.founding();
-        String obstacle = checks.firstStartObstacle(configuration.settings().joining(), configuration.rejoin());
+        String obstacle = checks.firstStartObstacle(configuration.settings().startMode(), configuration.rejoin());
         boolean rejoinsAsFoundingVoter = founding != null
                 && configuration.rejoin()
                 && founding.membership().isVoter(recovered.self());
@@ -340,7 +341,8 @@ public final class NodeStarter {
                     ? NodeStart.Intent.FOUND
                     : NodeStart.Intent.RESTART;
         }
-        if (isFormatted && MemberChecks.of(configuration).firstStartObstacle(joins, configuration.rejoin()) != null) {
+        StartMode mode = configuration.settings().startMode();
+        if (isFormatted && MemberChecks.of(configuration).firstStartObstacle(mode, configuration.rejoin()) != null) {
             return NodeStart.Intent.RESTART; // A start that checkMembers may refuse must leave the vote untouched.
         }
         return configuration.rejoin() ? NodeStart.Intent.REJOIN : NodeStart.Intent.JOIN;

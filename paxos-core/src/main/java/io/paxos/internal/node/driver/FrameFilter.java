@@ -107,6 +107,7 @@ public final class FrameFilter {
                 + " one away, configure the current members, start with rejoin(true) or --rejoin, and run"
                 + " member replace. If it was restored separately, start it empty with join(true) or --join, and run"
                 + " member add, or member replace if the other cluster already lists it as a voter."
+                + " With automatic joins, an empty directory and the current members suffice in both cases."
                 + " Otherwise give the two clusters different names";
     }
 

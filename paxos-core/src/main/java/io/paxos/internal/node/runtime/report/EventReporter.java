@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
-import static io.paxos.internal.protocol.PlanMismatch.JOIN_ADVICE;
-
 import io.paxos.internal.node.driver.DiskStatus;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.state.Divergence;
@@ -87,7 +85,7 @@ public final class EventReporter {
         boolean founding = replica.role() == ReplicaStatus.Role.FOUNDING && refusalLoggedMillis == Long.MIN_VALUE;
         if (founding && nowMillis - foundingLoggedMillis >= REPEAT_MILLIS) {
             foundingLoggedMillis = nowMillis;
-            LOG.info("{}: the cluster is not founded yet; waiting for {}. {}", node, replica.waitingFor(), JOIN_ADVICE);
+            membershipReporter.remindOfFounding(replica.waitingFor());
         }
         if (status.ready() && !loggedReady) {
             loggedReady = true;

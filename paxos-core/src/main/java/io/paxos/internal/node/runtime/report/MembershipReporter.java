@@ -15,6 +15,7 @@ import io.paxos.model.Membership;
 import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLogger;
@@ -81,6 +82,11 @@ public final class MembershipReporter {
             callbacks.notifyListener("removed", callbacks.listener()::removed);
         }
         removed = nowRemoved;
+    }
+
+    void remindOfFounding(List<NodeId> missing) {
+        String state = mode.isAutomatic() ? "belongs to no cluster yet" : "the cluster is not founded yet";
+        LOG.info("{}: {}; waiting for {}. {}", node, state, missing, PlanMismatch.adviceWhileFounding(mode));
     }
 
     private void remindOfAdmission(ReplicaStatus replica, long nowMillis) {

@@ -256,6 +256,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             return;
         }
         if (refusal != null) {
+            local.duplicates().onRefusal(claimed, refusal);
             refuse(ctx, refusal, "refused the hello from " + remote + ": " + refusal.text());
             return;
         }

@@ -177,6 +177,7 @@ public final class OutboundConnection extends ByteToMessageDecoder {
             close(ctx, "it admits this node once the node is added as a member");
             return;
         }
+        local.duplicates().onRefusal(local.greeting().self().node(), refusal);
         closeRefused(ctx, "refused by " + peer + " (" + refusal.reason() + "): " + refusal.text());
         CopyRefusal.Why why = refusal.reason().copyEvidence();
         // This refusal can stop the local node, so ignore it if it comes from a removed or unknown node.

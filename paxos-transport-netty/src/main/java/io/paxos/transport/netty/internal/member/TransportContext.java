@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param greeting this node's identity for handshakes; {@link #greetingFor} adds the recipient
  * @param directory the known peers and their addresses
  * @param registry decides which connections to admit
+ * @param duplicates the node ids under which two processes run
  * @param unidentified inbound connections whose sender has not identified itself yet
  * @param warnings logs warnings that other processes can trigger
  * @param tls null in mode {@link TlsMode#OFF}
@@ -30,6 +31,7 @@ public record TransportContext(
         TransportLimits limits,
         PeerDirectory directory,
         PeerRegistry registry,
+        DuplicateNodes duplicates,
         UnidentifiedConnections unidentified,
         TransportMetrics metrics,
         RateLimitedLog warnings,

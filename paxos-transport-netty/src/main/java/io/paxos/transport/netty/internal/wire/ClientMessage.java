@@ -218,7 +218,7 @@ public sealed interface ClientMessage {
 
         public static Page disabled(long id, NodeId node) {
             return failed(
-                    id, LogStatus.DISABLED, node + " does not serve its log; upgrade it, and call logReads(true)");
+                    id, LogStatus.DISABLED, node + " does not serve its log; call logReads(true) on its endpoint");
         }
     }
 

@@ -59,7 +59,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class RemoteLogTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final String NOT_SERVED = "n1 does not serve its log; upgrade it, and call logReads(true)";
+    private static final String NOT_SERVED = "n1 does not serve its log; call logReads(true) on its endpoint";
 
     private final TestCluster<StateMachine> cluster =
             TestCluster.<StateMachine>builder(Stateless::new).build();
