@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.facade.ApiAccess;
+import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,6 +114,17 @@ class AutoJoinTest {
 
         restartAll("n1,n2,n3");
         eventually("the removal", () -> remove(fourth) instanceof MembershipOutcome.Done);
+    }
+
+    @Test
+    void aForcedRemovalIgnoresTheLists() {
+        PaxosNode leader = cluster.startAll().leader();
+        NodeId follower = new NodeId(leader.node().number() % 3 + 1);
+        var change = MembershipChange.from(leader.status().membership()).remove(follower);
+
+        assertInstanceOf(
+                MembershipOutcome.Done.class,
+                leader.changeMembership(change.force(), TIMEOUT).join());
     }
 
     private MembershipOutcome remove(PaxosNode node) {

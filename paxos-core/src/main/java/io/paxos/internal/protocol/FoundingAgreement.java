@@ -3,6 +3,7 @@ package io.paxos.internal.protocol;
 
 import io.paxos.message.Message;
 import io.paxos.message.Message.Canvass;
+import io.paxos.message.Message.Declaration;
 import io.paxos.message.Message.FollowAnswer;
 import io.paxos.message.Message.FoundingActivation;
 import io.paxos.message.Message.FoundingAdopted;
@@ -50,7 +51,8 @@ import org.jspecify.annotations.Nullable;
  * They can request it from an activated voter at any time ({@link NonVotingReplica}).
  *
  * <p>An activated member refuses the greeting of any other directory. With automatic joins, a fresh node then leaves
- * this agreement, and joins without a vote.
+ * this agreement, and joins without a vote. It does so too when a directory that has voted sends a {@link Declaration}.
+ * Suppose that A, B and C of five voters return empty, and list only each other. They never greet D and E.
  *
  * <p>A member announces adoption and activation, even to itself, only after they are forced (fsynced).
  */
@@ -58,6 +60,9 @@ final class FoundingAgreement {
 
     /** With automatic joins, a greeting counts for this many intervals between greetings. */
     private static final int GREETING_INTERVALS_MAX = 5;
+
+    /** The default transport's longest pause between two attempts to connect. */
+    private static final long RECONNECT_MILLIS_MAX = 2_000;
 
     private final MemberId self;
     private final FoundingPlan plan;
@@ -76,6 +81,7 @@ final class FoundingAgreement {
     private boolean activated;
     private boolean isActivationDurable;
     private long nextGreetingMillis = Long.MIN_VALUE;
+    private long earliestCreationMillis = Long.MAX_VALUE;
 
     FoundingAgreement(
             DurableState recovered, FoundingPlan plan, FoundingId idIfFounder, Timing timing, StartMode mode) {
@@ -175,9 +181,22 @@ final class FoundingAgreement {
         });
     }
 
+    /**
+     * Whether each running voter that lists this node has had the time to connect, and to send its declaration. A lone
+     * founder does not wait, because it stops when it meets another founding.
+     */
+    private boolean hasAwaitedDeclarations(long nowMillis) {
+        long delayMillis = plan.voters().size() == 1 ? 0 : RECONNECT_MILLIS_MAX + 2 * timing.electionTimeoutMinMillis();
+        earliestCreationMillis = Math.min(earliestCreationMillis, nowMillis + delayMillis);
+        return nowMillis >= earliestCreationMillis;
+    }
+
     private void createIfAllGreeted(EffectsBuilder out) {
         if (joinsAutomatically && adopted == null) {
             forgetOldGreetings(out.nowMillis());
+            if (!hasAwaitedDeclarations(out.nowMillis())) {
+                return;
+            }
         }
         if (!isFounder() || adopted != null || !greetingSenders.keySet().containsAll(plan.voters())) {
             return;
@@ -212,6 +231,8 @@ final class FoundingAgreement {
             onActivation(from, activation, out);
         } else if (message instanceof FoundingRefusal refusal) {
             onRefusal(from, refusal.id(), out);
+        } else if (message instanceof Declaration declaration) {
+            isRefused |= declaration.hasVoted();
         } else if (!isActivationDurable && message instanceof FollowAnswer answer) {
             if (!plan.matches(answer.founding().membership())) {
                 mismatchedFounding = answer.founding();
@@ -264,6 +285,7 @@ final class FoundingAgreement {
             reportConflict(
                     out, from + " greets as a founding voter but is not among the founding voters " + plan.voters());
         } else if (greeting.configuration() != plan.checksum()) {
+            greetingEndMillis.replace(from.node(), Long.MIN_VALUE); // Its earlier greeting no longer holds.
             reportConflict(
                     out,
                     from + " is configured with another founding plan than this node, which has " + plan.describe()
@@ -272,7 +294,8 @@ final class FoundingAgreement {
             reportConflict(
                     out,
                     from + " was reformatted after founding " + adopted.id()
-                            + " was adopted; no member has voted yet, so reformat all founding members");
+                            + " was adopted; first start the other members. If each is still founding, none has voted,"
+                            + " so reformat all founding members");
         } else if (!greeting.adopted().isNone()
                 && (adopted == null ? isFounder() : !greeting.adopted().equals(adoptedId()))) {
             reportConflict(
@@ -313,7 +336,8 @@ final class FoundingAgreement {
             onConflict(from, founding.id(), mine.id(), out);
             return;
         }
-        if (mine == null && !plan.matches(founding.membership())) {
+        // With automatic joins, the list may have changed since the greeting. The founder cannot take its offer back.
+        if (mine == null && !joinsAutomatically && !plan.matches(founding.membership())) {
             reportConflict(out, from + " offers a founding that differs from this node's plan: " + plan);
             return;
         }

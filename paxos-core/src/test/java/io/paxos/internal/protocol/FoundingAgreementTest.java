@@ -275,7 +275,8 @@ class FoundingAgreementTest {
     void memberReformattedBeforeTheActivationStopsTheFounding() {
         assertEquals(
                 NEW_C + " was reformatted after founding " + FOUNDING
-                        + " was adopted; no member has voted yet, so reformat all founding members",
+                        + " was adopted; first start the other members. If each is still founding, none has voted,"
+                        + " so reformat all founding members",
                 stop(start(adopted(A)).hear(NEW_C, greeting(FoundingId.NONE))));
         assertEquals(
                 "founding " + FOUNDING + " of " + A + " names another incarnation of this node than " + NEW_C

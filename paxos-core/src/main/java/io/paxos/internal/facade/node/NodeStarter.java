@@ -273,7 +273,8 @@ public final class NodeStarter {
             if (!formatted) {
                 requireNoStore(directory);
             } else if (!hasStore) {
-                StoreVolume.requireMounted(directory, configuration.formatIfEmpty());
+                StoreVolume.requireMounted(
+                        directory, configuration.formatIfEmpty() || configuration.joinsAutomatically());
             }
             Journal journal =
                     opener.open(new NodeStart(storage, configuration.cluster(), configuration.node()), hasStore);

@@ -98,7 +98,7 @@ final class MessageRouter {
             parts.commandFeeder.onOutboundBacklog(from.node());
         } else if (!(message instanceof AppliedDigest
                         || message instanceof Message.Beat
-                        || message instanceof Message.Declaration
+                        || (message instanceof Message.Declaration && parts.outbox.founding() != null)
                         || message instanceof Message.Relayed)
                 && !duties.take(from, message)) {
             if (message instanceof Heartbeat heartbeat) {

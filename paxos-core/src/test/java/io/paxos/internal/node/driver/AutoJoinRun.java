@@ -50,11 +50,18 @@ final class AutoJoinRun {
         return cluster.history.current().version();
     }
 
-    /** The pods begin at different times, and one of them may first have another list. */
+    /** The pods begin at different times, and some have another list for a while. */
     private void found() {
         for (NodeId node : THREE) {
             Pod pod = cluster.startEmpty(node, random.nextInt(6) == 0 ? FIVE : THREE);
             run(random.nextInt(25, 200));
+            cluster.restart(pod, THREE);
+        }
+        if (random.nextInt(3) == 0) {
+            run(random.nextInt(2_000, 2_800));
+            Pod pod = oneOf(cluster.pods);
+            cluster.restart(pod, FIVE);
+            run(random.nextInt(25, 600));
             cluster.restart(pod, THREE);
         }
         await("the founding", cluster.pods);

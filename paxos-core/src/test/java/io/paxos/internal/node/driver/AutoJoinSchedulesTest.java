@@ -9,6 +9,7 @@ import io.paxos.internal.node.driver.AutoJoinCluster.Pod;
 import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,7 @@ class AutoJoinSchedulesTest {
 
     private List<Pod> found(List<NodeId> voters) {
         voters.forEach(node -> cluster.startEmpty(node, voters));
-        cluster.run(4_000);
+        cluster.run(6_000);
         assertTrue(cluster.hasSettledOn(cluster.pods));
         return List.copyOf(cluster.pods);
     }
@@ -48,6 +49,87 @@ class AutoJoinSchedulesTest {
         cluster.run(5_000);
 
         assertTrue(cluster.hasSettledOn(cluster.pods));
+    }
+
+    @Test
+    void emptyNodesWithAShorterListFoundNoClusterBesideRunningVoters() {
+        found(FIVE).subList(0, 3).forEach(cluster::delete);
+        List<Pod> empty =
+                THREE.stream().map(node -> cluster.startEmpty(node, THREE)).toList();
+        // The voters need this long to connect again.
+        cluster.pods.subList(0, 2).forEach(voter -> empty.forEach(pod -> cluster.cuts.add(Set.of(voter, pod))));
+        cluster.run(2_000);
+        cluster.cuts.clear();
+        cluster.run(10_000);
+
+        for (Pod pod : empty) {
+            assertTrue(pod.status().founding().isNone());
+            assertEquals(
+                    List.of("cannot found a cluster: [n4, n5] belong to one that includes this node, but this node"
+                            + " lists only [n1, n2, n3]; correct the list"),
+                    pod.problems());
+        }
+    }
+
+    @Test
+    void aGreetingEndsWhenItsSenderGetsAnotherList() {
+        Pod founder = start(1, THREE);
+        Pod second = start(2, THREE);
+        cluster.run(3_000);
+        cluster.restart(second, FIVE);
+        cluster.run(100);
+        start(3, THREE);
+        cluster.run(1_000);
+
+        assertTrue(founder.status().founding().isNone());
+    }
+
+    @Test
+    void aFoundingCompletesAlthoughTheListGrowsMeanwhile() {
+        Pod founder = start(1, THREE);
+        Pod second = start(2, THREE);
+        cluster.run(3_000);
+        second.process = null;
+        Pod third = start(3, THREE);
+        cluster.run(200);
+        assertFalse(founder.status().founding().isNone());
+
+        List.of(founder, second, third).forEach(pod -> cluster.restart(pod, FIVE));
+        start(4, FIVE);
+        start(5, FIVE);
+        cluster.run(15_000);
+
+        assertTrue(cluster.hasSettledOn(cluster.pods));
+    }
+
+    @Test
+    void aFounderReportsADirectoryThatIsLostDuringTheFounding() {
+        Pod founder = start(1, THREE);
+        Pod lost = start(2, THREE);
+        cluster.run(3_000);
+        lost.process = null;
+        start(3, THREE);
+        cluster.run(200);
+        replace(lost);
+        cluster.run(2_000);
+
+        assertTrue(founder.problems().toString().contains("If each is still founding"), founder.problems()::toString);
+    }
+
+    @Test
+    void aVoterThatKeepsRestartingBlocksNoReplacement() {
+        List<Pod> founders = found(FIVE);
+        Pod unstable = founders.get(3);
+        Pod successor = replace(founders.get(4));
+
+        for (int i = 0; i < 10; i++) {
+            cluster.restart(unstable, FIVE);
+            cluster.run(1_000);
+            unstable.process = null;
+            cluster.run(500);
+        }
+
+        assertTrue(cluster.voters().contains(successor.directory));
     }
 
     @Test

@@ -97,7 +97,7 @@ class FrameFilterTest {
         raiseFeatureLevel();
         MessageTable.assertClassified(this::allowedSenders, """
                 any node: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal
-                any node: FollowRequest FollowAnswer Admission
+                any node: FollowRequest FollowAnswer Admission Declaration
                 cluster: StateHashes AppliedDigest CatchUpRequest SnapshotRequest Forward ReadPointRequest
                 cluster: Learned CatchUpPage SnapshotPiece CanvassReply Promise Accepted Rejected HeartbeatAck
                 cluster: ChosenNotice LeadershipOffer ChosenValues ReadRound ReadRoundAnswer ReadPointAnswer
@@ -108,6 +108,15 @@ class FrameFilterTest {
                 cluster: PrefixAge
                 upgraded: Canvass Prepare Accept Heartbeat
                 """);
+    }
+
+    @Test
+    void declarationOfAnotherClusterIsDropped() {
+        var declaration = new Message.Declaration(List.of(A.node()), List.of(), false);
+        var frame = new Frame(new FoundingId(3, 4), 0, member(9), 1, declaration);
+
+        assertFalse(filter.admits(frame, FOUNDING, false, false));
+        assertTrue(filter.admits(frame, null, false, false));
     }
 
     private String allowedSenders(Message message) {
@@ -133,7 +142,7 @@ class FrameFilterTest {
                 ChangeAnswer
                 none: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState
                 none: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
-                none: PrefixAge
+                none: PrefixAge Declaration
                 """);
     }
 

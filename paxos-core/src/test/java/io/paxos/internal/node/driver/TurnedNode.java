@@ -179,8 +179,7 @@ public final class TurnedNode implements IdealLinkPorts {
         };
         this.apply = Appliers.of(application, SessionId.ofNode(self), recovered.boot());
         this.workers = assembleWorkers(restored);
-        var seeds =
-                new NodeSeeds(new FoundingId(6 + recovered.boot(), self.node().number()), seed, seed);
+        var seeds = new NodeSeeds(new FoundingId(6 + recovered.boot(), seed), seed, seed);
         this.core = new NodeCore(workers, plan, mode, options, limiter, this, seeds);
         this.driver = core.driver();
         driver.agreement().connect(apply::agreedRelease, agreed -> agreed, new ReleaseMemory());

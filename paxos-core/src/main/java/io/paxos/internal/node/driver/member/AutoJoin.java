@@ -5,6 +5,7 @@ import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.ProblemCode;
 import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.driver.member.Declarations.Declared;
+import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Frame;
@@ -108,10 +109,23 @@ public final class AutoJoin {
         if (plan != null) {
             found.addAll(plan.problems());
         }
-        if (obstacle != null && nowMillis < obstacleEndMillis && (!admitting.isEmpty() || members.table() == null)) {
+        boolean isFounding = parts.replica.status().role() == ReplicaStatus.Role.FOUNDING;
+        if (obstacle != null && nowMillis < obstacleEndMillis && (!admitting.isEmpty() || isFounding)) {
             found.add(obstacle);
         }
+        if (members.table() == null) {
+            describeUnlistedVoters(found);
+        }
         problems = List.copyOf(found);
+    }
+
+    /** This node asks only the listed nodes for the cluster, so it waits indefinitely if all of them are empty. */
+    private void describeUnlistedVoters(List<Problem> found) {
+        List<NodeId> voters = declarations.runningWithVotes();
+        if (!voters.isEmpty() && voters.stream().noneMatch(declared::contains)) {
+            found.add(ProblemCode.CONFIGURATION.problem("cannot found a cluster: " + voters + " belong to one that"
+                    + " includes this node, but this node lists only " + declared + "; correct the list"));
+        }
     }
 
     private AutoJoinPlan newPlan() {

@@ -7,7 +7,10 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,10 @@ final class Declarations {
     private final long timeoutMillis;
     private final Map<MemberId, Declared> byProcess = new TreeMap<>();
     private final Map<MemberId, Long> lastFrameMillisByVoter = new TreeMap<>();
+
+    /** The voters that have sent a frame since this process began. The others only have their period of grace. */
+    private final Set<MemberId> seenVoters = new TreeSet<>();
+
     private long nowMillis;
 
     Declarations(Timing timing) {
@@ -40,7 +47,9 @@ final class Declarations {
     }
 
     void onFrame(MemberId sender, long atMillis) {
-        lastFrameMillisByVoter.replace(sender, atMillis);
+        if (lastFrameMillisByVoter.replace(sender, atMillis) != null) {
+            seenVoters.add(sender);
+        }
     }
 
     void add(MemberId sender, Declaration declaration, long atMillis) {
@@ -53,6 +62,7 @@ final class Declarations {
     void advance(List<MemberId> voters, long millis) {
         nowMillis = millis;
         lastFrameMillisByVoter.keySet().retainAll(voters);
+        seenVoters.retainAll(voters);
         voters.forEach(voter -> lastFrameMillisByVoter.putIfAbsent(voter, millis));
         byProcess.values().removeIf(each -> !isRecent(each) && !voters.contains(each.sender));
     }
@@ -61,19 +71,27 @@ final class Declarations {
         return nowMillis - declared.atMillis <= RECENT_TIMEOUTS * timeoutMillis;
     }
 
-    /** Returns the voters whose directories have not been silent. */
+    /**
+     * Returns the voters whose directories have recently sent a frame. A period of grace does not count, or a voter
+     * that keeps restarting would block each replacement.
+     */
     List<NodeId> heardVoters() {
-        return lastFrameMillisByVoter.entrySet().stream()
-                .filter(voter -> nowMillis - voter.getValue() < SILENT_TIMEOUTS * timeoutMillis)
-                .map(voter -> voter.getKey().node())
-                .toList();
+        return notSilent().filter(seenVoters::contains).map(MemberId::node).toList();
     }
 
-    /** Returns whether a running voter has reported recent frames from the voting directory of this node. */
+    private Stream<MemberId> notSilent() {
+        return lastFrameMillisByVoter.entrySet().stream()
+                .filter(voter -> nowMillis - voter.getValue() < SILENT_TIMEOUTS * timeoutMillis)
+                .map(Map.Entry::getKey);
+    }
+
+    /** Returns whether this node or another running voter may still receive frames from the voting directory. */
     boolean isHeardByAVoter(NodeId node) {
-        return lastFrameMillisByVoter.keySet().stream()
-                .map(this::recentOf)
-                .anyMatch(each -> each != null && each.declaration.heardVoters().contains(node));
+        return notSilent().anyMatch(voter -> voter.node().equals(node))
+                || lastFrameMillisByVoter.keySet().stream()
+                        .map(this::recentOf)
+                        .anyMatch(each ->
+                                each != null && each.declaration.heardVoters().contains(node));
     }
 
     /** Returns the declaration of this directory if its process runs, and otherwise null. */
@@ -87,6 +105,15 @@ final class Declarations {
     List<Declared> runningAs(NodeId node) {
         return byProcess.values().stream()
                 .filter(each -> each.sender.node().equals(node) && isRecent(each))
+                .toList();
+    }
+
+    /** Returns the running nodes whose directories have voted. */
+    List<NodeId> runningWithVotes() {
+        return byProcess.values().stream()
+                .filter(each -> isRecent(each) && each.declaration.hasVoted())
+                .map(each -> each.sender.node())
+                .distinct()
                 .toList();
     }
 
