@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -28,6 +30,8 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Reads the {@code paxos.*} properties. An empty value counts as not set. Each failure is a {@link PropertyException}. */
 final class PaxosProperties {
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[A-Za-z_][\\w.-]*}");
+
     private final Environment environment;
     private final List<PropertySource<?>> sources;
     private final Binder binder;
@@ -83,13 +87,23 @@ final class PaxosProperties {
     /** Passes the value, if there is one, to a parser or a setter. That may throw IllegalArgumentException. */
     <T, R> Optional<R> find(String name, Class<T> type, Function<T, R> use) {
         return naming(name, type, () -> {
-            String text = binder.bind("paxos." + name, String.class).orElse("");
+            String text =
+                    requireResolved(binder.bind("paxos." + name, String.class).orElse(""));
             checkArgument(
                     type != Duration.class || !text.strip().matches("\\d+"), "it needs a unit, such as 500ms or 5s");
             return text.isBlank()
                     ? Optional.empty()
                     : Optional.of(use.apply(binder.bind("paxos." + name, type).get()));
         });
+    }
+
+    /** Spring's binder keeps a placeholder that it cannot resolve. That text would become a path or a password. */
+    private static String requireResolved(String text) {
+        Matcher placeholder = PLACEHOLDER.matcher(text);
+        if (placeholder.find()) {
+            throw new IllegalArgumentException("it refers to " + placeholder.group() + ", which is not set");
+        }
+        return text;
     }
 
     private static <R> R naming(String name, Class<?> type, Supplier<R> step) {
@@ -130,7 +144,7 @@ final class PaxosProperties {
         return naming(name, String.class, () -> {
             String list = String.join(
                     ",", binder.bind("paxos." + name, String[].class).orElse(new String[0]));
-            return list.replace(',', ' ').isBlank() ? Optional.empty() : Optional.of(use.apply(list));
+            return list.replace(',', ' ').isBlank() ? Optional.empty() : Optional.of(use.apply(requireResolved(list)));
         });
     }
 

@@ -392,7 +392,8 @@ class PaxosAutoConfigurationTest extends SpringFixture {
             voters            | n1,n1         | .*voters: .* See paxos.voters
             peers             | n1            | paxos.peers: .*n1.*
             peers             | n2=127.0.0.1:1 | .* do not include n1; set paxos.bind.* See paxos.bind, paxos.peers
-            directory         | ${NO_SUCH}/x  | directory: .*NO_SUCH.* See paxos.directory
+            directory         | ${NO_SUCH}/x  | paxos.directory: it refers to ..NO_SUCH., which is not set
+            voters            | n1,${NO_SUCH} | paxos.voters: it refers to ..NO_SUCH., which is not set
             groups            | 2             | paxos.groups: it needs a bean .*
             tls-key           | n1.key        | paxos.tls-certificate: missing
             tls-mode          | required      | paxos.tls-mode: REQUIRED needs .* See paxos.tls-mode

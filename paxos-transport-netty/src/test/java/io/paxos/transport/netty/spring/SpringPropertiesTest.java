@@ -24,6 +24,9 @@ import io.paxos.transport.netty.admin.AdminServer;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -158,7 +161,7 @@ class SpringPropertiesTest extends SpringFixture {
         properties.put("paxos.tls-bundle", "members");
         PaxosNode node = startNode();
         assertTrue(node.configuration().transport().requiresTls());
-        assertEquals(List.of(), node.health().reasons());
+        eventually("a healthy node", () -> node.health().reasons().isEmpty());
 
         bundles.updateBundle("members", bundleOf(ca.issue(home, new ClusterId("bank"), new NodeId(2))));
 
@@ -196,6 +199,18 @@ class SpringPropertiesTest extends SpringFixture {
         assertEquals("UP", statusOfClient());
         context.getBean(NettyClientEndpoint.class).close();
         eventually("the outage", () -> statusOfClient().equals("DOWN"));
+    }
+
+    @Test
+    void theClientPortClosesWithTheContext() throws IOException {
+        int port = Ports.free();
+        properties.put("paxos.client-port", port);
+        startNode();
+        new Socket(InetAddress.getLoopbackAddress(), port).close();
+
+        context.close();
+
+        assertThrows(ConnectException.class, () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
     }
 
     @Test
