@@ -61,8 +61,11 @@ final class FoundingAgreement {
     /** With automatic joins, a greeting counts for this many intervals between greetings. */
     private static final int GREETING_INTERVALS_MAX = 5;
 
-    /** The default transport's longest pause between two attempts to connect. */
-    private static final long RECONNECT_MILLIS_MAX = 2_000;
+    /**
+     * With automatic joins, the founder waits for this many maximum election timeouts after its start. With the
+     * defaults, that exceeds the transport's longest pause between two attempts to connect.
+     */
+    private static final int FOUNDING_DELAY_TIMEOUTS = 5;
 
     private final MemberId self;
     private final FoundingPlan plan;
@@ -186,7 +189,7 @@ final class FoundingAgreement {
      * founder does not wait, because it stops when it meets another founding.
      */
     private boolean hasAwaitedDeclarations(long nowMillis) {
-        long delayMillis = plan.voters().size() == 1 ? 0 : RECONNECT_MILLIS_MAX + 2 * timing.electionTimeoutMinMillis();
+        long delayMillis = plan.voters().size() == 1 ? 0 : FOUNDING_DELAY_TIMEOUTS * timing.electionTimeoutMaxMillis();
         earliestCreationMillis = Math.min(earliestCreationMillis, nowMillis + delayMillis);
         return nowMillis >= earliestCreationMillis;
     }

@@ -49,6 +49,10 @@ final class AutoJoinRules {
 
     void check() {
         for (Pod pod : cluster.running()) {
+            if (!pod.process.stops.isEmpty() && isReplaced(pod.directory)) {
+                pod.process = null; // A report of its successor's promise has reached it, and it must not vote anyway.
+                continue;
+            }
             boolean isCopy =
                     !allPods.computeIfAbsent(pod.directory, directory -> pod).equals(pod);
             assertTrue(isCopy || pod.process.stops.isEmpty(), () -> pod.directory + " stops: " + pod.process.stops);
@@ -63,6 +67,10 @@ final class AutoJoinRules {
         assertTrue(current.containsAll(voterNodes), () -> "a voter was removed: " + current);
         voterNodes.addAll(current);
         formerVoters.addAll(cluster.voters());
+    }
+
+    private boolean isReplaced(MemberId directory) {
+        return formerVoters.contains(directory) && !cluster.history.hasVoter(directory);
     }
 
     private void checkVote(Pod pod, boolean isCopy) {

@@ -58,7 +58,7 @@ class AutoJoinSchedulesTest {
                 THREE.stream().map(node -> cluster.startEmpty(node, THREE)).toList();
         // The voters need this long to connect again.
         cluster.pods.subList(0, 2).forEach(voter -> empty.forEach(pod -> cluster.cuts.add(Set.of(voter, pod))));
-        cluster.run(2_000);
+        cluster.run(1_900);
         cluster.cuts.clear();
         cluster.run(10_000);
 
