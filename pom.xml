@@ -39,8 +39,10 @@
   </scm>
 
   <properties>
-    <!-- The project has no public address yet. A release must set it: see docs/reference/contributing.md. -->
+    <!-- The project has no public address yet. A release must set it: see docs/reference/releasing.md. -->
     <repository.url/>
+    <!-- Only the profile "upload" gives the upload to Maven Central a phase. -->
+    <release.uploadPhase>none</release.uploadPhase>
 
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -998,18 +1000,8 @@
     </profile>
 
     <!--
-      Adds sources, Javadoc, a CycloneDX SBOM (target/bom.json) and self-contained POMs. It does not sign anything.
-
-      The group id is io.paxos, so the project's owner must own the domain paxos.io. To publish a version:
-      1. In this file, set the version, project.build.outputTimestamp and repository.url, and name the maintainers under
-         "developers". Without the URL, this profile refuses to deploy. Set the same version in LibraryVersion.TEXT.
-      2. Compare the notices in paxos-examples/src/main/resources/META-INF with those of the bundled library versions.
-      3. In a fresh clone, run ".ci/install thorough", and then "mvn verify -Pthorough,release". The build is
-         reproducible with the same JDK, and umask 022 or 002.
-      4. Sign and upload the parent POM and the two library modules. Publish paxos-kv.jar too.
-      5. Update the baselines: run both ExportedApiTests with -Dapi.record=COMMIT, and add the commit to the class
-         Release and to docs/reference/upgrading.md. Each version and each new format needs sample data; see
-         paxos-examples/src/test/resources/compatibility/README.md.
+      Adds sources, Javadoc, a CycloneDX SBOM (target/bom.json) and self-contained POMs. The phase "install" also signs
+      them, so `mvn verify` needs no key. See docs/reference/releasing.md.
     -->
     <profile>
       <id>release</id>
@@ -1082,6 +1074,84 @@
                       <regex>https://.+</regex>
                       <regexMessage>Set repository.url to the HTTPS address of the public repository.</regexMessage>
                     </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <id>sign</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+                <phase>install</phase>
+                <configuration>
+                  <!-- Refuses a passphrase in a POM or on the command line. -->
+                  <bestPractices>true</bestPractices>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- As a build extension, this plugin would turn every `mvn deploy` into an upload. So it is not one. -->
+          <plugin>
+            <groupId>org.sonatype.central</groupId>
+            <artifactId>central-publishing-maven-plugin</artifactId>
+            <version>0.12.0</version>
+            <executions>
+              <execution>
+                <id>upload</id>
+                <goals>
+                  <goal>publish</goal>
+                </goals>
+                <phase>${release.uploadPhase}</phase>
+                <configuration>
+                  <!-- A published version cannot be withdrawn, so the owner confirms it in the portal. -->
+                  <autoPublish>false</autoPublish>
+                  <deploymentName>${project.groupId} ${project.version}</deploymentName>
+                  <excludeArtifacts>
+                    <artifact>paxos-examples</artifact>
+                  </excludeArtifacts>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- `mvn deploy -Prelease,upload` sends the signed files to Maven Central. No other command does. -->
+    <profile>
+      <id>upload</id>
+      <properties>
+        <release.uploadPhase>deploy</release.uploadPhase>
+        <maven.deploy.skip>true</maven.deploy.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>require-release</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireActiveProfile>
+                      <profiles>release</profiles>
+                      <message>The profile upload needs the profile release. Use -Prelease,upload.</message>
+                    </requireActiveProfile>
+                    <!-- The upload would publish a snapshot without the owner's confirmation. -->
+                    <requireReleaseVersion>
+                      <message>${project.version} is a snapshot. Set the version of the release first.</message>
+                    </requireReleaseVersion>
                   </rules>
                 </configuration>
               </execution>
