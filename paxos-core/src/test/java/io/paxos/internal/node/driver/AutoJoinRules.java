@@ -70,7 +70,7 @@ final class AutoJoinRules {
     }
 
     private boolean isReplaced(MemberId directory) {
-        return formerVoters.contains(directory) && !cluster.history.hasVoter(directory);
+        return formerVoters.contains(directory) && !cluster.voters().contains(directory);
     }
 
     private void checkVote(Pod pod, boolean isCopy) {
