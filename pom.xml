@@ -67,6 +67,7 @@
     <!-- Optional for the library. It is compiled against the older Spring Boot, and the examples test the newer. -->
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot.version>4.2.0</spring-boot.version>
+    <hamcrest.version>3.0</hamcrest.version>
     <mockito.version>5.23.0</mockito.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <!-- Runtime dependencies of the examples. -->

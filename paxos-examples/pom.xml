@@ -201,6 +201,12 @@
       <version>${mockito.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.hamcrest</groupId>
+      <artifactId>hamcrest</artifactId>
+      <version>${hamcrest.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The benchmarks in src/jmh/java compile with the tests. The script "benchmark" runs them. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>

@@ -17,7 +17,7 @@ public final class ShopProject {
                     "(?!.*(redis|spring-data|spring-boot-(data|netty))).*/(spring|tomcat|jackson|jakarta|"
                             + "jspecify|commons-logging|micrometer-(observation|commons|core|jakarta)|"
                             + "HdrHistogram|logback|junit-jupiter-api|junit-platform-commons|apiguardian|opentest4j|"
-                            + "mockito|byte-buddy|objenesis)[^/]*\\.jar"));
+                            + "hamcrest|mockito|byte-buddy|objenesis)[^/]*\\.jar"));
 
     static final MarkdownPage PAGE = MarkdownPage.read("docs/one-log/spring-boot.md");
 

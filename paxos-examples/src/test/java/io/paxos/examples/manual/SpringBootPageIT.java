@@ -55,6 +55,33 @@ class SpringBootPageIT {
             }
             """;
 
+    /** This node is not temporary, so only the test framework on the stack keeps its failure from ending the JVM. */
+    private static final String FAILING_NODE = """
+            package shop;
+
+            import io.paxos.*;
+            import org.springframework.beans.factory.annotation.Autowired;
+            import org.springframework.boot.test.context.*;
+            import org.springframework.context.annotation.*;
+
+            @SpringBootTest(properties = {"paxos.node=n1", "paxos.voters=n1", "paxos.peers=n1=127.0.0.1:${test.port}",
+                    "paxos.directory=${test.home}/data"})
+            public class FailingNodeTest {
+                @TestConfiguration
+                static class Failing {
+                    @Bean @Primary StateMachine failing() { return entry -> { throw new IllegalStateException(); }; }
+                }
+
+                @Autowired PaxosNode node;
+
+                void theJvmOutlivesTheNode() throws InterruptedException {
+                    node.submit(new byte[1]);
+                    if (!node.awaitEnd().failed()) throw new AssertionError("the node has not failed");
+                    Thread.sleep(1_000); // An exit would follow at once.
+                }
+            }
+            """;
+
     /** Runs the page's Spring tests in one JVM. Spring's own extension needs a newer JUnit than this project has. */
     private static final String SPRING_TESTS = """
             package shop;
@@ -65,6 +92,7 @@ class SpringBootPageIT {
                 public static void main(String[] args) throws Exception {
                     prepare(new ShopTest()).aChangeIsVisible();
                     prepare(new WebTest()).theReplyIsJson();
+                    prepare(new FailingNodeTest()).theJvmOutlivesTheNode();
                     System.exit(0);
                 }
 
@@ -88,7 +116,7 @@ class SpringBootPageIT {
     @BeforeAll
     static void compile() throws IOException {
         List<String> sources = new ArrayList<>(ShopProject.sources());
-        sources.addAll(List.of(EARLY_FAILURE, SPRING_TESTS));
+        sources.addAll(List.of(EARLY_FAILURE, FAILING_NODE, SPRING_TESTS));
         ShopProject.compile(sources, project);
     }
 
@@ -119,7 +147,15 @@ class SpringBootPageIT {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classPath = project + File.pathSeparator + ShopProject.CLASS_PATH;
 
-        Tools.must(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, "shop.SpringTests");
+        Tools.must(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dtest.port=" + Ports.free(),
+                "-Dtest.home=" + home,
+                "-cp",
+                classPath,
+                "shop.SpringTests");
     }
 
     @Test
