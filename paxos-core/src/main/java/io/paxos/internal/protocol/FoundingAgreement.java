@@ -62,10 +62,10 @@ final class FoundingAgreement {
     private static final int GREETING_INTERVALS_MAX = 5;
 
     /**
-     * With automatic joins, the founder waits for this many maximum election timeouts after its start. With the
-     * defaults, that exceeds the transport's longest pause between two attempts to connect.
+     * With automatic joins, a node adopts no founding for this many maximum election timeouts after its start. With
+     * the defaults, that covers the transport's longest pause between attempts to connect, and the next declaration.
      */
-    private static final int FOUNDING_DELAY_TIMEOUTS = 5;
+    private static final int FOUNDING_DELAY_TIMEOUTS = 6;
 
     private final MemberId self;
     private final FoundingPlan plan;
@@ -84,7 +84,7 @@ final class FoundingAgreement {
     private boolean activated;
     private boolean isActivationDurable;
     private long nextGreetingMillis = Long.MIN_VALUE;
-    private long earliestCreationMillis = Long.MAX_VALUE;
+    private long earliestAdoptionMillis = Long.MAX_VALUE;
 
     FoundingAgreement(
             DurableState recovered, FoundingPlan plan, FoundingId idIfFounder, Timing timing, StartMode mode) {
@@ -132,13 +132,22 @@ final class FoundingAgreement {
             }
         }
         if (waiting.isEmpty() && !isFounder()) {
-            waiting.add(plan.founder());
+            waiting.add(founder());
         }
         return waiting;
     }
 
     private boolean isFounder() {
-        return plan.founder().equals(self.node());
+        return founder().equals(self.node());
+    }
+
+    /** With automatic joins, the plan can change after the adoption. */
+    private NodeId founder() {
+        return adopted == null ? plan.founder() : founderOf(adopted);
+    }
+
+    private static NodeId founderOf(Founding founding) {
+        return FoundingPlan.of(founding.membership()).founder();
     }
 
     void onTime(EffectsBuilder out) {
@@ -190,8 +199,8 @@ final class FoundingAgreement {
      */
     private boolean hasAwaitedDeclarations(long nowMillis) {
         long delayMillis = plan.voters().size() == 1 ? 0 : FOUNDING_DELAY_TIMEOUTS * timing.electionTimeoutMaxMillis();
-        earliestCreationMillis = Math.min(earliestCreationMillis, nowMillis + delayMillis);
-        return nowMillis >= earliestCreationMillis;
+        earliestAdoptionMillis = Math.min(earliestAdoptionMillis, nowMillis + delayMillis);
+        return nowMillis >= earliestAdoptionMillis;
     }
 
     private void createIfAllGreeted(EffectsBuilder out) {
@@ -293,7 +302,7 @@ final class FoundingAgreement {
                     out,
                     from + " is configured with another founding plan than this node, which has " + plan.describe()
                             + "; every founding member must be configured alike");
-        } else if (adopted != null && !adopted.membership().isVoter(from)) {
+        } else if (adopted != null && namesAnotherDirectory(adopted, from)) {
             reportConflict(
                     out,
                     from + " was reformatted after founding " + adopted.id()
@@ -311,6 +320,11 @@ final class FoundingAgreement {
             greetingEndMillis.put(from.node(), out.nowMillis() + GREETING_INTERVALS_MAX * timing.retransmitMillis());
             createIfAllGreeted(out);
         }
+    }
+
+    private static boolean namesAnotherDirectory(Founding founding, MemberId member) {
+        return founding.membership().voters().stream()
+                .anyMatch(voter -> voter.node().equals(member.node()) && !voter.equals(member));
     }
 
     private void answerGreetingAfterActivation(MemberId from, FoundingGreeting greeting, EffectsBuilder out) {
@@ -331,7 +345,8 @@ final class FoundingAgreement {
 
     private void onOffer(MemberId from, FoundingOffer offer, EffectsBuilder out) {
         Founding founding = offer.founding();
-        if (!from.node().equals(plan.founder()) || !founding.membership().isVoter(from)) {
+        NodeId founder = joinsAutomatically ? founderOf(founding) : plan.founder();
+        if (!from.node().equals(founder) || !founding.membership().isVoter(from)) {
             return; // a valid offer comes from the founder and includes it
         }
         Founding mine = adopted;
@@ -352,6 +367,9 @@ final class FoundingAgreement {
             return;
         }
         if (adopted == null) {
+            if (joinsAutomatically && !hasAwaitedDeclarations(out.nowMillis())) {
+                return; // The founder repeats its offer.
+            }
             adopt(founding, out);
         }
         out.sendAfterWrites(from.node(), new FoundingAdopted(founding.id()));
@@ -359,7 +377,7 @@ final class FoundingAgreement {
 
     private void onAdopted(MemberId from, FoundingAdopted confirmation, EffectsBuilder out) {
         Founding mine = adopted;
-        if (!isFounder() || mine == null) {
+        if (!isFounder() || mine == null || (joinsAutomatically && isRefused)) {
             return;
         }
         if (!mine.id().equals(confirmation.id()) || !mine.membership().isVoter(from)) {

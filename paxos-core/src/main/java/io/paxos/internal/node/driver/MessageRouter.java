@@ -57,6 +57,7 @@ final class MessageRouter {
                 duties.onPeerStarted(frame.sender().node());
                 failures.skips().onPeerStarted(frame.sender().node());
                 if (knownBoot > 0) {
+                    duties.autoJoin().onPeerRestarted(frame.sender());
                     parts.core.step(new Event.PeerStarted(frame.sender()));
                 }
             }

@@ -58,7 +58,7 @@ final class AutoJoinRun {
             cluster.restart(pod, THREE);
         }
         if (random.nextInt(3) == 0) {
-            run(random.nextInt(1_600, 2_400));
+            run(random.nextInt(2_000, 3_000));
             Pod pod = oneOf(cluster.pods);
             cluster.restart(pod, FIVE);
             run(random.nextInt(25, 600));

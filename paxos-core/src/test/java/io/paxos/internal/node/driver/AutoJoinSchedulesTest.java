@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.node.driver.AutoJoinCluster.Pod;
+import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Single schedules of automatic joins, in virtual time. */
@@ -29,6 +32,22 @@ class AutoJoinSchedulesTest {
         cluster.run(6_000);
         assertTrue(cluster.hasSettledOn(cluster.pods));
         return List.copyOf(cluster.pods);
+    }
+
+    private void cut(List<Pod> some, List<Pod> others) {
+        some.forEach(one -> others.forEach(other -> cluster.cuts.add(Set.of(one, other))));
+    }
+
+    /** Starts three empty nodes. The first adopts a founding, and the second is down before it gets the offer. */
+    private List<Pod> beginFounding(List<NodeId> voters) {
+        Pod founder = cluster.startEmpty(voters.get(0), voters);
+        Pod second = cluster.startEmpty(voters.get(1), voters);
+        cluster.run(3_000);
+        second.process = null;
+        Pod third = cluster.startEmpty(voters.get(2), voters);
+        cluster.run(3_000);
+        assertFalse(founder.status().founding().isNone());
+        return List.of(founder, second, third);
     }
 
     private Pod replace(Pod lost) {
@@ -57,16 +76,19 @@ class AutoJoinSchedulesTest {
         List<Pod> empty =
                 THREE.stream().map(node -> cluster.startEmpty(node, THREE)).toList();
         // The voters need this long to connect again.
-        cluster.pods.subList(0, 2).forEach(voter -> empty.forEach(pod -> cluster.cuts.add(Set.of(voter, pod))));
-        cluster.run(1_900);
+        cut(cluster.pods.subList(0, 2), empty);
+        cluster.run(2_200);
         cluster.cuts.clear();
-        cluster.run(10_000);
+        cluster.run(5_000);
+        cluster.pods.subList(0, 2).forEach(voter -> voter.process = null);
+        cluster.run(5_000);
 
         for (Pod pod : empty) {
             assertTrue(pod.status().founding().isNone());
             assertEquals(
                     List.of("cannot found a cluster: [n4, n5] belong to one that includes this node, but this node"
-                            + " lists only [n1, n2, n3]; correct the list"),
+                            + " lists only [n1, n2, n3]; correct the list. If that cluster no longer exists,"
+                            + " restart this node"),
                     pod.problems());
         }
     }
@@ -86,31 +108,75 @@ class AutoJoinSchedulesTest {
 
     @Test
     void aFoundingCompletesAlthoughTheListGrowsMeanwhile() {
-        Pod founder = start(1, THREE);
-        Pod second = start(2, THREE);
-        cluster.run(3_000);
-        second.process = null;
-        Pod third = start(3, THREE);
-        cluster.run(200);
-        assertFalse(founder.status().founding().isNone());
-
-        List.of(founder, second, third).forEach(pod -> cluster.restart(pod, FIVE));
-        start(4, FIVE);
+        List<Pod> begun = beginFounding(AutoJoinCluster.ids(2, 3, 4));
+        cluster.restart(begun.get(0), FIVE);
+        cluster.restart(begun.get(2), FIVE);
+        start(1, FIVE);
         start(5, FIVE);
+        cluster.run(3_000);
+        assertEquals(List.of(), begun.get(0).problems());
+
+        cluster.restart(begun.get(1), FIVE);
         cluster.run(15_000);
 
         assertTrue(cluster.hasSettledOn(cluster.pods));
     }
 
     @Test
+    void aFounderThatHasWaitedLongDoesNotHurryTheOthers() {
+        List<Pod> old = found(AutoJoinCluster.ids(2, 3, 4, 5, 6));
+        old.subList(0, 2).forEach(cluster::delete);
+        Pod outsider = start(1, THREE);
+        cluster.run(5_000);
+        List<Pod> empty = List.of(start(2, THREE), start(3, THREE));
+        cut(old.subList(2, 5), empty);
+        cluster.run(500);
+        cluster.cuts.clear();
+        cluster.run(8_000);
+
+        assertEquals(ReplicaStatus.Role.FOUNDING, outsider.status().role());
+    }
+
+    @Test
+    void aFounderThatAClusterHasRefusedActivatesNothing() {
+        List<Pod> old = found(FIVE);
+        old.subList(0, 3).forEach(cluster::delete);
+        old.forEach(pod -> pod.process = null);
+        List<Pod> begun = beginFounding(THREE);
+        List.of(old.get(3), old.get(4), begun.get(0)).forEach(pod -> cluster.restart(pod, FIVE));
+        cluster.run(1_000);
+
+        cut(old.subList(3, 5), List.of(begun.get(1)));
+        cluster.restart(begun.get(1), FIVE);
+        cluster.run(8_000);
+
+        assertEquals(ReplicaStatus.Role.FOUNDING, begun.get(0).status().role());
+    }
+
+    @Test
+    void aVoterKeepsItsVoteWhileTheOnlyVoterThatHearsItRestarts() {
+        Map<Boolean, List<Pod>> byLeading = found(THREE).stream()
+                .collect(Collectors.partitioningBy(pod -> pod.status().role() == ReplicaStatus.Role.LEADING));
+        Pod listener = byLeading.get(false).get(0);
+        Pod remote = byLeading.get(false).get(1);
+        cut(byLeading.get(true), List.of(remote));
+        cluster.startEmpty(remote.node(), THREE);
+        cluster.run(5_000);
+
+        cluster.restart(listener, THREE);
+        cut(List.of(listener), List.of(remote));
+        cluster.run(500);
+        cluster.cuts.remove(Set.of(listener, remote));
+        cluster.run(4_000);
+
+        assertTrue(cluster.voters().contains(remote.directory));
+    }
+
+    @Test
     void aFounderReportsADirectoryThatIsLostDuringTheFounding() {
-        Pod founder = start(1, THREE);
-        Pod lost = start(2, THREE);
-        cluster.run(3_000);
-        lost.process = null;
-        start(3, THREE);
-        cluster.run(200);
-        replace(lost);
+        List<Pod> begun = beginFounding(THREE);
+        Pod founder = begun.get(0);
+        replace(begun.get(1));
         cluster.run(2_000);
 
         assertTrue(founder.problems().toString().contains("If each is still founding"), founder.problems()::toString);

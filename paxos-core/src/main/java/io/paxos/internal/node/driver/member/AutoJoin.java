@@ -44,6 +44,9 @@ public final class AutoJoin {
     /** The voters that this node declares. Empty without automatic joins. */
     private List<NodeId> declared = List.of();
 
+    /** The nodes that have declared a vote while this node had no cluster. */
+    private final Set<NodeId> votersMet = new TreeSet<>();
+
     private long dueMillis = Long.MIN_VALUE;
     private List<MemberId> admitting = List.of();
     private @Nullable MembershipEdits openRequest;
@@ -81,6 +84,11 @@ public final class AutoJoin {
         }
     }
 
+    /** Call it before {@link #onFrame} gets the first frame of the new process. */
+    public void onPeerRestarted(MemberId peer) {
+        declarations.onRestart(peer, parts.clock.coreMillis());
+    }
+
     void onFoundingBlocked(String reason) {
         showObstacle(ProblemCode.CONFIGURATION.problem("cannot found a cluster: " + reason));
     }
@@ -113,7 +121,7 @@ public final class AutoJoin {
         if (obstacle != null && nowMillis < obstacleEndMillis && (!admitting.isEmpty() || isFounding)) {
             found.add(obstacle);
         }
-        if (members.table() == null) {
+        if (isFounding || members.table() == null) {
             describeUnlistedVoters(found);
         }
         problems = List.copyOf(found);
@@ -121,10 +129,11 @@ public final class AutoJoin {
 
     /** This node asks only the listed nodes for the cluster, so it waits indefinitely if all of them are empty. */
     private void describeUnlistedVoters(List<Problem> found) {
-        List<NodeId> voters = declarations.runningWithVotes();
-        if (!voters.isEmpty() && voters.stream().noneMatch(declared::contains)) {
-            found.add(ProblemCode.CONFIGURATION.problem("cannot found a cluster: " + voters + " belong to one that"
-                    + " includes this node, but this node lists only " + declared + "; correct the list"));
+        votersMet.addAll(declarations.runningWithVotes());
+        if (!votersMet.isEmpty() && votersMet.stream().noneMatch(declared::contains)) {
+            found.add(ProblemCode.CONFIGURATION.problem("cannot found a cluster: " + votersMet + " belong to one that"
+                    + " includes this node, but this node lists only " + declared
+                    + "; correct the list. If that cluster no longer exists, restart this node"));
         }
     }
 

@@ -7,10 +7,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +34,8 @@ final class Declarations {
     private final Map<MemberId, Declared> byProcess = new TreeMap<>();
     private final Map<MemberId, Long> lastFrameMillisByVoter = new TreeMap<>();
 
-    /** The voters that have sent a frame since this process began. The others only have their period of grace. */
-    private final Set<MemberId> seenVoters = new TreeSet<>();
+    /** Has each voter, and the time before which it does not count as silent, although no voter may have heard it. */
+    private final Map<MemberId, Long> graceEndMillisByVoter = new TreeMap<>();
 
     private long nowMillis;
 
@@ -46,9 +43,22 @@ final class Declarations {
         this.timeoutMillis = timing.electionTimeoutMaxMillis();
     }
 
+    private long silenceMillis() {
+        return SILENT_TIMEOUTS * timeoutMillis;
+    }
+
     void onFrame(MemberId sender, long atMillis) {
-        if (lastFrameMillisByVoter.replace(sender, atMillis) != null) {
-            seenVoters.add(sender);
+        if (graceEndMillisByVoter.containsKey(sender)) {
+            lastFrameMillisByVoter.put(sender, atMillis);
+        }
+    }
+
+    /** A restarted voter needs time to connect again to the voters that it has heard before. */
+    void onRestart(MemberId sender, long atMillis) {
+        Declared last = recentOf(sender);
+        if (last != null) {
+            graceEndMillisByVoter.replaceAll((voter, endMillis) ->
+                    last.declaration.heardVoters().contains(voter.node()) ? atMillis + silenceMillis() : endMillis);
         }
     }
 
@@ -62,8 +72,8 @@ final class Declarations {
     void advance(List<MemberId> voters, long millis) {
         nowMillis = millis;
         lastFrameMillisByVoter.keySet().retainAll(voters);
-        seenVoters.retainAll(voters);
-        voters.forEach(voter -> lastFrameMillisByVoter.putIfAbsent(voter, millis));
+        graceEndMillisByVoter.keySet().retainAll(voters);
+        voters.forEach(voter -> graceEndMillisByVoter.putIfAbsent(voter, millis + silenceMillis()));
         byProcess.values().removeIf(each -> !isRecent(each) && !voters.contains(each.sender));
     }
 
@@ -76,19 +86,18 @@ final class Declarations {
      * that keeps restarting would block each replacement.
      */
     List<NodeId> heardVoters() {
-        return notSilent().filter(seenVoters::contains).map(MemberId::node).toList();
-    }
-
-    private Stream<MemberId> notSilent() {
         return lastFrameMillisByVoter.entrySet().stream()
-                .filter(voter -> nowMillis - voter.getValue() < SILENT_TIMEOUTS * timeoutMillis)
-                .map(Map.Entry::getKey);
+                .filter(voter -> nowMillis - voter.getValue() < silenceMillis())
+                .map(voter -> voter.getKey().node())
+                .toList();
     }
 
-    /** Returns whether this node or another running voter may still receive frames from the voting directory. */
+    /** Returns whether a running voter may still receive frames from the voting directory of this node. */
     boolean isHeardByAVoter(NodeId node) {
-        return notSilent().anyMatch(voter -> voter.node().equals(node))
-                || lastFrameMillisByVoter.keySet().stream()
+        boolean hasGrace = graceEndMillisByVoter.entrySet().stream()
+                .anyMatch(voter -> voter.getKey().node().equals(node) && nowMillis < voter.getValue());
+        return hasGrace
+                || graceEndMillisByVoter.keySet().stream()
                         .map(this::recentOf)
                         .anyMatch(each ->
                                 each != null && each.declaration.heardVoters().contains(node));
