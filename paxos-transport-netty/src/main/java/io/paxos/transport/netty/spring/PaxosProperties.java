@@ -5,6 +5,7 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import static java.util.function.Function.identity;
 import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
 
+import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.connect.ServiceLinks;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +31,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Reads the {@code paxos.*} properties. An empty value counts as not set. Each failure is a {@link PropertyException}. */
 final class PaxosProperties {
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[A-Za-z_][\\w.-]*}");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]+}");
 
     private final Environment environment;
     private final List<PropertySource<?>> sources;
@@ -87,8 +88,8 @@ final class PaxosProperties {
     /** Passes the value, if there is one, to a parser or a setter. That may throw IllegalArgumentException. */
     <T, R> Optional<R> find(String name, Class<T> type, Function<T, R> use) {
         return naming(name, type, () -> {
-            String text =
-                    requireResolved(binder.bind("paxos." + name, String.class).orElse(""));
+            String text = requireResolved(
+                    name, binder.bind("paxos." + name, String.class).orElse(""));
             checkArgument(
                     type != Duration.class || !text.strip().matches("\\d+"), "it needs a unit, such as 500ms or 5s");
             return text.isBlank()
@@ -98,10 +99,12 @@ final class PaxosProperties {
     }
 
     /** Spring's binder keeps a placeholder that it cannot resolve. That text would become a path or a password. */
-    private static String requireResolved(String text) {
+    private static String requireResolved(String name, String text) {
         Matcher placeholder = PLACEHOLDER.matcher(text);
         if (placeholder.find()) {
-            throw new IllegalArgumentException("it refers to " + placeholder.group() + ", which is not set");
+            boolean isSecret = name.endsWith("password") || name.endsWith("secret");
+            String shown = isSecret ? "a placeholder" : FailureText.printable(placeholder.group());
+            throw new IllegalArgumentException("it refers to " + shown + ", which is not set");
         }
         return text;
     }
@@ -144,7 +147,9 @@ final class PaxosProperties {
         return naming(name, String.class, () -> {
             String list = String.join(
                     ",", binder.bind("paxos." + name, String[].class).orElse(new String[0]));
-            return list.replace(',', ' ').isBlank() ? Optional.empty() : Optional.of(use.apply(requireResolved(list)));
+            return list.replace(',', ' ').isBlank()
+                    ? Optional.empty()
+                    : Optional.of(use.apply(requireResolved(name, list)));
         });
     }
 
@@ -155,7 +160,7 @@ final class PaxosProperties {
             if (list.isEmpty()) {
                 throw missing("peers");
             }
-            return naming("peers", Map.class, () -> use.apply(list));
+            return naming("peers", Map.class, () -> use.apply(requireResolved("peers", list)));
         });
     }
 

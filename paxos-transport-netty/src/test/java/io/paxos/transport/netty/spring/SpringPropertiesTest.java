@@ -202,6 +202,15 @@ class SpringPropertiesTest extends SpringFixture {
     }
 
     @Test
+    void aPlaceholderThatIsNotSetDoesNotBecomeThePassword() {
+        properties.clear();
+        properties.put("paxos.remote.addresses", "127.0.0.1:" + Ports.free());
+        properties.putAll(Map.of("paxos.remote.user", "ann", "paxos.remote.password", "${vault/shop}"));
+
+        assertEquals("paxos.remote.password: it refers to a placeholder, which is not set", failureOf());
+    }
+
+    @Test
     void theClientPortClosesWithTheContext() throws IOException {
         int port = Ports.free();
         properties.put("paxos.client-port", port);
