@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>All other settings have defaults:
  *
  * <ul>
- *   <li>Members: {@link #autoJoin}, {@link #join}, {@link #rejoin}, {@link #learners}, {@link #quorums}, {@link #alpha}, {@link #witness},
- *       {@link #witnessDropsLog}
+ *   <li>Members: {@link #autoJoin}, {@link #join}, {@link #rejoin}, {@link #learners}, {@link #quorums},
+ *       {@link #alpha}, {@link #witness}, {@link #witnessDropsLog}
  *   <li>The leader: {@link #preferredLeaders}, {@link #preferredLeaderWait}
  *   <li>Timing: {@link #heartbeat}, {@link #electionTimeout}, {@link #retransmit}, {@link #submitTimeout}
  *   <li>Clients and reads: {@link #clientAddress}, {@link #leasedReads}, {@link #localReaders}

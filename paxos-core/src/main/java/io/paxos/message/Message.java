@@ -879,8 +879,8 @@ public sealed interface Message {
      */
     record Declaration(List<NodeId> voters, List<NodeId> heardVoters, boolean hasVoted) implements Message {
         public Declaration {
-            AllowedRange.require("declared voters", voters.size(), 1, Membership.VOTERS_MAX);
-            AllowedRange.require("heard voters", heardVoters.size(), 0, Membership.VOTERS_MAX);
+            AllowedRange.require("voters", voters.size(), 1, Membership.VOTERS_MAX);
+            AllowedRange.require("heardVoters", heardVoters.size(), 0, Membership.VOTERS_MAX);
             voters = List.copyOf(voters);
             heardVoters = List.copyOf(heardVoters);
         }

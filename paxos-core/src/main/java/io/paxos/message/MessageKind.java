@@ -432,12 +432,6 @@ enum MessageKind {
             Message.Settings.class,
             (m, out) -> out.putInt(m.batchBytesMax()).putSettings(m.values()).putBoolean(m.wantsReply()),
             in -> new Message.Settings(in.getInt(), in.getSettings(), in.getBoolean())),
-    DECLARATION(
-            172,
-            FrameCodec.SETTINGS_VERSION,
-            Message.Declaration.class,
-            (m, out) -> out.putNodes(m.voters()).putNodes(m.heardVoters()).putBoolean(m.hasVoted()),
-            in -> new Message.Declaration(in.getNodes(), in.getNodes(), in.getBoolean())),
     PREFIX_AGE(
             168,
             FrameCodec.PREFIX_AGE_VERSION,
@@ -476,7 +470,13 @@ enum MessageKind {
                     in.getHash(),
                     in.getHash(),
                     in.getBoolean(),
-                    in.getInt()));
+                    in.getInt())),
+    DECLARATION(
+            172,
+            FrameCodec.SETTINGS_VERSION,
+            Message.Declaration.class,
+            (m, out) -> out.putNodes(m.voters()).putNodes(m.heardVoters()).putBoolean(m.hasVoted()),
+            in -> new Message.Declaration(in.getNodes(), in.getNodes(), in.getBoolean()));
 
     private static final MessageKind[] ALL = values();
 

@@ -153,7 +153,6 @@ final class SampleFrames {
                 new Message.StoredSkips(List.of(new Skip(new Position(84, 85), 86, "Overflow: ü")), true),
                 new Message.LimitedState(87, new Message.MemberState(88, 89, true, false)),
                 new Message.Settings(1_025, Map.of("leasedReads", "off"), true),
-                new Message.Declaration(List.of(new NodeId(1), new NodeId(4)), List.of(new NodeId(2)), true),
                 new Message.PrefixAge(99, 100),
                 new Message.FailedAt(new Position(97, 98)),
                 new Message.ComparisonOrder(90, true),
@@ -165,7 +164,8 @@ final class SampleFrames {
                         OptionalLong.of(94),
                         OptionalLong.of(95),
                         true,
-                        96));
+                        96),
+                new Message.Declaration(List.of(new NodeId(1), new NodeId(4)), List.of(new NodeId(2)), true));
     }
 
     static Frame frame(Message message) {

@@ -80,6 +80,9 @@ final class FoundingAgreement {
     /** The founding of a running cluster whose plan differs from this node's. Only used to explain a refusal. */
     private @Nullable Founding mismatchedFounding;
 
+    /** With automatic joins, why a refusal blocks the adopted founding. It outlasts the node that has refused. */
+    private @Nullable String refusalReason;
+
     private boolean isRefused;
     private boolean activated;
     private boolean isActivationDurable;
@@ -124,8 +127,10 @@ final class FoundingAgreement {
         if (isActivationDurable) {
             return waiting;
         }
-        for (NodeId node : plan.voters()) {
-            boolean awaitsConfirmations = isFounder() && adopted != null;
+        boolean awaitsConfirmations = isFounder() && adopted != null;
+        FoundingPlan awaited =
+                awaitsConfirmations ? FoundingPlan.of(requireAdopted().membership()) : plan;
+        for (NodeId node : awaited.voters()) {
             boolean done = awaitsConfirmations ? confirmed.contains(node) : greetingSenders.containsKey(node);
             if (!done) {
                 waiting.add(node);
@@ -159,6 +164,9 @@ final class FoundingAgreement {
             if (!node.equals(self.node())) {
                 out.sendAfterWrites(node, new FoundingGreeting(adoptedId(), plan.checksum()));
             }
+        }
+        if (refusalReason != null) {
+            reportConflict(out, refusalReason);
         }
         if (adopted != null && isFounder()) {
             offer(adopted, out);
@@ -263,10 +271,8 @@ final class FoundingAgreement {
             return;
         }
         if (joinsAutomatically && !theirs.equals(adoptedId())) {
-            reportConflict(
-                    out,
-                    from + " belongs to founding " + theirs + ", but this directory has begun " + adoptedId()
-                            + "; it has never voted, so delete it");
+            refusalReason = from + " belongs to founding " + theirs + ", but this directory has begun " + adoptedId()
+                    + "; it has never voted, so delete it. If that cluster no longer exists, only restart this node";
         } else if (!joinsAutomatically) {
             Founding known = mismatchedFounding;
             Membership membership = known != null && known.id().equals(theirs) ? known.membership() : null;
@@ -316,7 +322,11 @@ final class FoundingAgreement {
                             + (adopted == null ? "is the founder and has adopted none" : "adopted " + adoptedId())
                             + ": two foundings are in conflict");
         } else {
-            greetingSenders.put(from.node(), from);
+            MemberId earlier = greetingSenders.put(from.node(), from);
+            if (isFounder() && adopted == null && !from.equals(earlier)) {
+                // Wait as long as the sender does. A directory that is lost after the creation blocks the founding.
+                earliestAdoptionMillis = Long.MAX_VALUE;
+            }
             greetingEndMillis.put(from.node(), out.nowMillis() + GREETING_INTERVALS_MAX * timing.retransmitMillis());
             createIfAllGreeted(out);
         }
@@ -367,7 +377,7 @@ final class FoundingAgreement {
             return;
         }
         if (adopted == null) {
-            if (joinsAutomatically && !hasAwaitedDeclarations(out.nowMillis())) {
+            if (joinsAutomatically && !(plan.voters().contains(founder) && hasAwaitedDeclarations(out.nowMillis()))) {
                 return; // The founder repeats its offer.
             }
             adopt(founding, out);
@@ -377,8 +387,11 @@ final class FoundingAgreement {
 
     private void onAdopted(MemberId from, FoundingAdopted confirmation, EffectsBuilder out) {
         Founding mine = adopted;
-        if (!isFounder() || mine == null || (joinsAutomatically && isRefused)) {
+        if (!isFounder() || mine == null) {
             return;
+        }
+        if (joinsAutomatically && (isRefused || !hasAwaitedDeclarations(out.nowMillis()))) {
+            return; // A restart forgets a refusal, so the founder then waits again.
         }
         if (!mine.id().equals(confirmation.id()) || !mine.membership().isVoter(from)) {
             return;

@@ -28,7 +28,7 @@ class MessageRoutingTest {
                 driver: SnapshotRequest SnapshotPiece AppliedDigest StateHashes Receiving Addresses MemberState
                 driver: SnapshotOrder SnapshotPending Beat Relayed ClockReading WitnessState
                 driver: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
-                core: PrefixAge
+                core: PrefixAge Declaration
                 core: ReaderReport ReaderGrant
                 core: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal FollowRequest
                 core: FollowAnswer Canvass CanvassReply Prepare Promise Accept Accepted Rejected Heartbeat
@@ -61,7 +61,7 @@ class MessageRoutingTest {
                 no promise: SnapshotOrder SnapshotPending Beat Relayed ClockReading
                 no promise: ReaderReport ReaderGrant WitnessState
                 no promise: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
-                no promise: PrefixAge
+                no promise: PrefixAge Declaration
                 """);
     }
 
@@ -84,7 +84,7 @@ class MessageRoutingTest {
                 silent: Admission DurableProgress Receiving Addresses MemberState
                 silent: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState
                 silent: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
-                silent: PrefixAge
+                silent: PrefixAge Declaration
                 silent: FoundingOffer FoundingAdopted FoundingRefusal FollowAnswer Canvass CanvassReply Prepare
                 silent: Promise Accept Accepted Rejected Heartbeat HeartbeatAck ChosenNotice LeadershipOffer
                 silent: CatchUpPage SnapshotRequest SnapshotPiece ChosenValues Learned ReadRound ReadRoundAnswer
@@ -103,7 +103,7 @@ class MessageRoutingTest {
                 silent: Receiving Addresses MemberState CatchUpPage Admission DurableProgress ChangeRequest ChangeAnswer
                 silent: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState
                 silent: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
-                silent: PrefixAge
+                silent: PrefixAge Declaration
                 silent: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal
                 silent: FollowRequest FollowAnswer Canvass CanvassReply Prepare Promise Accept Accepted Rejected
                 silent: HeartbeatAck LeadershipOffer SnapshotRequest SnapshotPiece ReadRound ReadRoundAnswer

@@ -46,10 +46,10 @@ final class TransferMutants {
                 Mutant.of("unfit-member-stands", "S17", "a member with an unhealthy disk starts an election")
                         .in(
                                 "Election",
-                                "if (!proposer.isIdle() || !health.mayCanvass()) {\n            postpone(now);",
+                                "if (!proposer.isIdle() || !(health.mayCanvass() || mayLead(now))) {\n            postpone(now);",
                                 "if (!proposer.isIdle()) {\n            postpone(now);")
                         .caughtBy(
-                                STEPS + "slowMemberDoesNotCanvassEvenWithoutALeader",
+                                STEPS + "slowMemberLeavesTheFirstTimeoutToTheOthers",
                                 "such a leader is slow, but safe"),
                 Mutant.of(
                                 "flag-kept-after-time-out",

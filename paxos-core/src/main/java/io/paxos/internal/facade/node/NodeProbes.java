@@ -53,7 +53,7 @@ public final class NodeProbes implements ServerProbes {
                         .contains(node.status().node());
     }
 
-    /** Until a change is complete, the cluster needs a quorum of the old voters. A new voter can replace none of them. */
+    /** Until a change is complete, the cluster needs a quorum of the old voters. A new voter replaces none. */
     static boolean isVoteIncomplete(MembershipHistory history, MemberId self) {
         Membership previous = history.previous();
         return previous != null && history.current().isVoter(self) && !previous.isVoter(self);

@@ -40,14 +40,13 @@ class AutoJoinSchedulesTest {
 
     /** Starts three empty nodes. The first adopts a founding, and the second is down before it gets the offer. */
     private List<Pod> beginFounding(List<NodeId> voters) {
-        Pod founder = cluster.startEmpty(voters.get(0), voters);
-        Pod second = cluster.startEmpty(voters.get(1), voters);
-        cluster.run(3_000);
-        second.process = null;
-        Pod third = cluster.startEmpty(voters.get(2), voters);
-        cluster.run(3_000);
-        assertFalse(founder.status().founding().isNone());
-        return List.of(founder, second, third);
+        List<Pod> begun =
+                voters.stream().map(node -> cluster.startEmpty(node, voters)).toList();
+        cluster.run(2_600);
+        begun.get(1).process = null;
+        cluster.run(1_000);
+        assertFalse(begun.get(0).status().founding().isNone());
+        return begun;
     }
 
     private Pod replace(Pod lost) {
@@ -63,9 +62,9 @@ class AutoJoinSchedulesTest {
         cluster.delete(lost);
         cluster.run(5_000);
         start(3, THREE);
-        cluster.run(1_000);
+        cluster.run(4_000);
         start(2, THREE);
-        cluster.run(5_000);
+        cluster.run(6_000);
 
         assertTrue(cluster.hasSettledOn(cluster.pods));
     }
@@ -97,10 +96,9 @@ class AutoJoinSchedulesTest {
     void aGreetingEndsWhenItsSenderGetsAnotherList() {
         Pod founder = start(1, THREE);
         Pod second = start(2, THREE);
-        cluster.run(3_000);
-        cluster.restart(second, FIVE);
-        cluster.run(100);
         start(3, THREE);
+        cluster.run(2_500);
+        cluster.restart(second, FIVE);
         cluster.run(1_000);
 
         assertTrue(founder.status().founding().isNone());
@@ -134,7 +132,7 @@ class AutoJoinSchedulesTest {
         cluster.cuts.clear();
         cluster.run(8_000);
 
-        assertEquals(ReplicaStatus.Role.FOUNDING, outsider.status().role());
+        assertTrue(outsider.status().founding().isNone());
     }
 
     @Test
@@ -149,8 +147,51 @@ class AutoJoinSchedulesTest {
         cut(old.subList(3, 5), List.of(begun.get(1)));
         cluster.restart(begun.get(1), FIVE);
         cluster.run(8_000);
-
         assertEquals(ReplicaStatus.Role.FOUNDING, begun.get(0).status().role());
+
+        cut(old.subList(3, 5), List.of(begun.get(0)));
+        cluster.restart(begun.get(0), FIVE);
+        cluster.run(500);
+        cluster.cuts.clear();
+        cluster.run(8_000);
+        assertEquals(ReplicaStatus.Role.FOUNDING, begun.get(0).status().role());
+    }
+
+    @Test
+    void aDirectoryThatIsLostDuringItsWaitDoesNotBlockTheFounding() {
+        start(1, THREE);
+        start(2, THREE);
+        cluster.run(5_000);
+        Pod lost = start(3, THREE);
+        cluster.run(2_000);
+        replace(lost);
+        cluster.run(6_000);
+
+        assertTrue(cluster.hasSettledOn(cluster.pods));
+    }
+
+    @Test
+    void aNodeAdoptsNoFoundingOfAFounderThatItDoesNotList() {
+        Pod second = beginFounding(THREE).get(1);
+        cluster.restart(second, AutoJoinCluster.ids(2, 3, 4));
+        cluster.run(6_000);
+
+        assertTrue(second.status().founding().isNone());
+    }
+
+    @Test
+    void aFounderReportsARefusalAfterItsSenderHasStopped() {
+        Pod leftover = found(THREE).get(2);
+        List.copyOf(cluster.pods).forEach(cluster::delete);
+        List<Pod> begun = beginFounding(THREE);
+        cluster.pods.add(leftover);
+        cluster.restart(leftover, THREE);
+        cluster.run(500);
+        cluster.delete(leftover);
+        cluster.run(15_000);
+
+        String problems = begun.get(0).problems().toString();
+        assertTrue(problems.contains("If that cluster no longer exists, only restart this node"), problems);
     }
 
     @Test
@@ -163,9 +204,11 @@ class AutoJoinSchedulesTest {
         cluster.startEmpty(remote.node(), THREE);
         cluster.run(5_000);
 
+        listener.process = null;
+        cluster.run(3_000);
         cluster.restart(listener, THREE);
         cut(List.of(listener), List.of(remote));
-        cluster.run(500);
+        cluster.run(1_500);
         cluster.cuts.remove(Set.of(listener, remote));
         cluster.run(4_000);
 

@@ -664,14 +664,17 @@ class DriverTest {
                 ChangeAnswer
                 runs: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState
                 runs: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
-                runs: PrefixAge
+                runs: PrefixAge Declaration
                 """);
     }
 
     private static String stateAfterReceiving(Message message) {
         TurnedCluster members = new TurnedCluster(3);
         TurnedNode leader = members.settle();
-        TurnedNode follower = members.followers().get(0);
+        // A node in its first process cannot have lost state, so it would ignore Remembered.
+        TurnedNode follower =
+                members.restart(members.followers().get(0).self.node().number(), 2);
+        members.settle();
         follower.driver.receive(new Frame(leader.driver.status().replica().founding(), 0, leader.self, 1, message));
         return follower.stops.isEmpty() ? "runs" : "stops";
     }

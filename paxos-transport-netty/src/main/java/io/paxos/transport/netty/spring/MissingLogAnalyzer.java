@@ -11,7 +11,7 @@ import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.annotation.Order;
 
-/** Names the properties that are missing if an application needs a log, and has none. Precedes Spring's own analysis. */
+/** Names the missing properties if an application needs a log, and has none. Precedes Spring's own analysis. */
 @Order(0)
 final class MissingLogAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefinitionException> {
     @Override

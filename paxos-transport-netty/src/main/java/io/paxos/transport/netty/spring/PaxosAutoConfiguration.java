@@ -55,8 +55,8 @@ final class PaxosAutoConfiguration {
             }
             if (hasMachine && properties.lacksAutoStart()) {
                 LoggerFactory.getLogger(PaxosProperties.class)
-                        .warn(
-                                "paxos.auto-start: missing, so no node starts. Set it to false if your own code starts one");
+                        .warn("paxos.auto-start: missing, so no node starts."
+                                + " Set it to false if your own code starts one");
             }
             return hasMachine && properties.startsServer();
         }

@@ -29,7 +29,9 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Reads the {@code paxos.*} properties. An empty value counts as not set. Each failure is a {@link PropertyException}. */
+/**
+ * Reads the {@code paxos.*} properties. An empty value counts as not set. Each failure is a {@link PropertyException}.
+ */
 final class PaxosProperties {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]+}");
 

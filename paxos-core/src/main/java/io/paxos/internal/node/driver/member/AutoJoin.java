@@ -121,7 +121,7 @@ public final class AutoJoin {
         if (obstacle != null && nowMillis < obstacleEndMillis && (!admitting.isEmpty() || isFounding)) {
             found.add(obstacle);
         }
-        if (isFounding || members.table() == null) {
+        if (members.table() == null) {
             describeUnlistedVoters(found);
         }
         problems = List.copyOf(found);

@@ -34,7 +34,7 @@ final class Declarations {
     private final Map<MemberId, Declared> byProcess = new TreeMap<>();
     private final Map<MemberId, Long> lastFrameMillisByVoter = new TreeMap<>();
 
-    /** Has each voter, and the time before which it does not count as silent, although no voter may have heard it. */
+    /** Has each voter, and the time before which it does not count as silent, even if it has sent no frame. */
     private final Map<MemberId, Long> graceEndMillisByVoter = new TreeMap<>();
 
     private long nowMillis;
@@ -53,9 +53,9 @@ final class Declarations {
         }
     }
 
-    /** A restarted voter needs time to connect again to the voters that it has heard before. */
+    /** A restarted voter needs time to connect again to the voters that it has reached before. */
     void onRestart(MemberId sender, long atMillis) {
-        Declared last = recentOf(sender);
+        Declared last = byProcess.get(sender);
         if (last != null) {
             graceEndMillisByVoter.replaceAll((voter, endMillis) ->
                     last.declaration.heardVoters().contains(voter.node()) ? atMillis + silenceMillis() : endMillis);
