@@ -145,9 +145,13 @@ class AdmissionOnHostsTest {
                     2,
                     0,
                     ExchangeCodec.encode(new Submission(parts, null, false)));
+            // The validation asks no other host. It uses the last answer, which this host forgets after a timeout.
             cluster.await(
                     "the refusal of a client's transaction",
-                    () -> coordinator.validateTransaction(ofClient).equals(Optional.of(NEEDS_RELEASE + "[n2, n3]")));
+                    () -> transact(cluster.host(1), "ten", TIMEOUT) instanceof TransactionOutcome.Refused
+                            && coordinator
+                                    .validateTransaction(ofClient)
+                                    .equals(Optional.of(NEEDS_RELEASE + "[n2, n3]")));
 
             upgrade(cluster, 2);
             upgrade(cluster, 3);
