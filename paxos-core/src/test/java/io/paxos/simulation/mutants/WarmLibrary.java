@@ -51,7 +51,7 @@ final class WarmLibrary {
             byte[] original = MutantLibrary.classFile(type.getName());
             if (!Arrays.equals(original, each.getValue())) {
                 // A synthetic class numbers the cases of enum switches. The old numbers could cause a different bug.
-                if (type.isSynthetic() || (type.isRecord() && !swapsBack(type.getName(), each.getValue()))) {
+                if (type.isSynthetic() || (type.isRecord() && !swapsBack(type, each.getValue()))) {
                     return Optional.empty();
                 }
                 swaps.put(type, new ClassDefinition(type, each.getValue()));
@@ -65,8 +65,15 @@ final class WarmLibrary {
         return Optional.of(new MutantLibrary(loader));
     }
 
-    /** JDK 17 refuses to swap a few records back. This tries it on a separate copy of the class. */
-    private static boolean swapsBack(String name, byte[] changed) throws ClassNotFoundException {
+    /**
+     * JDK 17 refuses to swap a few records back. This tries it on a separate copy of the class. A record with nested
+     * classes is not even tried, because the JVM can crash while it compares their names.
+     */
+    private static boolean swapsBack(Class<?> record, byte[] changed) throws ClassNotFoundException {
+        if (record.getNestHost() == record && record.getNestMembers().length > 1) {
+            return false;
+        }
+        String name = record.getName();
         Class<?> copy = new MutantLibrary.Loader(Map.of()).loadClass(name);
         return ClassSwapper.trySwap(new ClassDefinition(copy, changed))
                 && ClassSwapper.trySwap(new ClassDefinition(copy, MutantLibrary.classFile(name)));

@@ -139,7 +139,7 @@ class BackupCommandsTest {
         String verified = run("backup verify ~/file").assertSucceeded();
         assertTrue(verified.contains("Cluster: " + name + ". Written: 2"), verified);
         String restored = restore("file", "new", "new").assertSucceeded();
-        assertTrue(restored.contains("Restore only once") && restored.contains("empty with --join"), restored);
+        assertTrue(restored.contains("Restore only once") && restored.contains("use --join"), restored);
     }
 
     @Test

@@ -12,8 +12,10 @@ import io.paxos.internal.facade.ApiAccess;
 import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.opentelemetry.PaxosTracing;
 import io.paxos.transport.netty.internal.report.ServerHealth;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,7 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
+import org.springframework.util.ReflectionUtils;
 
 /** Reports the server to Spring. Each nested class is loaded only if the application has its library. */
 final class MonitoringBeans {
@@ -140,11 +143,11 @@ final class MonitoringBeans {
 
         /** Without a bean, uses the global instance, which the Java agent provides. */
         static OpenTelemetry telemetryOf(ObjectProvider<OpenTelemetry> beans) {
-            try {
-                return beans.getIfAvailable(() -> GlobalOpenTelemetry.getOrNoop());
-            } catch (NoSuchMethodError oldVersion) { // Its get() would keep the application from setting the instance.
-                return OpenTelemetry.noop();
-            }
+            // Older versions only have get(), which would keep the application from setting the instance.
+            Method global = ReflectionUtils.findMethod(GlobalOpenTelemetry.class, "getOrNoop");
+            return beans.getIfAvailable(() -> global == null
+                    ? OpenTelemetry.noop()
+                    : (OpenTelemetry) Objects.requireNonNull(ReflectionUtils.invokeMethod(global, null)));
         }
     }
 }
