@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
@@ -215,6 +216,19 @@ class PaxosAutoConfigurationTest extends SpringFixture {
                     context.getBeansOfType(ReplicatedLog.class).keySet());
             assertEquals(5, deposit(context.getBean("remote", ReplicatedLog.class)));
             assertEquals(List.of("paxos.submit"), spanNames());
+        }
+    }
+
+    @Test
+    void theGlobalTelemetryGetsTheSpansIfThereIsNoBean() {
+        GlobalOpenTelemetry.set(telemetry);
+        try {
+            start(Accounts.class);
+
+            assertEquals(5, deposit(context.getBean(ReplicatedLog.class)));
+            assertEquals(List.of("paxos.submit"), spanNames());
+        } finally {
+            GlobalOpenTelemetry.resetForTest();
         }
     }
 
