@@ -61,12 +61,6 @@ final class FoundingAgreement {
     /** With automatic joins, a greeting counts for this many intervals between greetings. */
     private static final int GREETING_INTERVALS_MAX = 5;
 
-    /**
-     * With automatic joins, a node adopts no founding for this many maximum election timeouts after its start. With
-     * the defaults, that covers the transport's longest pause between attempts to connect, and the next declaration.
-     */
-    private static final int FOUNDING_DELAY_TIMEOUTS = 6;
-
     private final MemberId self;
     private final FoundingPlan plan;
     private final FoundingId idIfFounder;
@@ -206,8 +200,8 @@ final class FoundingAgreement {
      * founder does not wait, because it stops when it meets another founding.
      */
     private boolean hasAwaitedDeclarations(long nowMillis) {
-        long delayMillis = plan.voters().size() == 1 ? 0 : FOUNDING_DELAY_TIMEOUTS * timing.electionTimeoutMaxMillis();
-        earliestAdoptionMillis = Math.min(earliestAdoptionMillis, nowMillis + delayMillis);
+        long waitMillis = plan.voters().size() == 1 ? 0 : timing.foundingWaitMillis();
+        earliestAdoptionMillis = Math.min(earliestAdoptionMillis, nowMillis + waitMillis);
         return nowMillis >= earliestAdoptionMillis;
     }
 

@@ -336,14 +336,15 @@ public final class RunConfig {
                 replaySlotMicros);
     }
 
-    /** Scales all timings by {@code halves / 2}. */
+    /** Scales all timings by {@code halves / 2}. The wait before a founding could outlast all faults, so it is 0. */
     private static Timing scaledTiming(SimulationOptions options, int halves) {
         long min = options.electionTimeoutMinMillis() * halves / 2;
         return new Timing(
-                Math.max(1, options.heartbeatMillis() * halves / 2),
-                Math.max(3, min),
-                Math.max(Math.max(3, min) + 1, options.electionTimeoutMaxMillis() * halves / 2),
-                Math.max(1, options.retransmitMillis() * halves / 2));
+                        Math.max(1, options.heartbeatMillis() * halves / 2),
+                        Math.max(3, min),
+                        Math.max(Math.max(3, min) + 1, options.electionTimeoutMaxMillis() * halves / 2),
+                        Math.max(1, options.retransmitMillis() * halves / 2))
+                .withoutFoundingWait();
     }
 
     public boolean has(FaultClass fault) {
