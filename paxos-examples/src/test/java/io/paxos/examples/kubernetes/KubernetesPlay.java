@@ -74,7 +74,8 @@ final class KubernetesPlay {
         Path jar = Path.of(arguments[1]);
         Application application = arguments[2].equals("shop") ? new ShopApplication() : new KvApplication(jar, home);
         var play = new KubernetesPlay(home, jar, application);
-        play.startCluster(arguments[2].equals("disk"));
+        boolean hasStore = arguments[2].equals("disk");
+        play.startCluster(hasStore);
         play.updatePods();
         play.loseVolume();
         if (arguments[3].equals("full")) {
@@ -82,7 +83,7 @@ final class KubernetesPlay {
             play.growToFive();
             play.shrinkToThree();
         }
-        play.skipFailedCommand();
+        play.skipFailedCommand(hasStore ? 1 : 4);
         play.restartAllWithAFix();
         play.checkPods();
     }
@@ -169,12 +170,12 @@ final class KubernetesPlay {
         run("kubectl set env statefulset/shop " + variable + "=" + list);
     }
 
-    private void skipFailedCommand() {
+    private void skipFailedCommand(int exitCode) {
         for (RunningPod pod : kubelet.history()) {
             assertTrue(pod.exits.isEmpty() || pod.name.matches(".*-[45]"), () -> pod.name + " exited: " + pod.exits);
         }
         Matcher failed = poison();
-        kubelet.pods().forEach(pod -> assertEquals(List.of(4), pod.exits, pod.name));
+        kubelet.pods().forEach(pod -> assertEquals(List.of(exitCode), pod.exits, pod.name));
         runAt(
                 1,
                 commandsOf("Get past a failed command", 1)
