@@ -188,7 +188,8 @@ final class KubernetesPlay {
         List<RunningPod> before = kubelet.pods();
         run("kubectl set image statefulset/shop server=" + application.names().image() + ":2");
         String label = set.equals("kv") ? "paxos-kv" : set;
-        plane.shell("kubectl delete pods -l app=" + label);
+        // The new pods have the old names, so kubectl could wait for their deletion indefinitely.
+        plane.shell("kubectl delete pods --wait=false -l app=" + label);
         await("the end of all pods", () -> Collections.disjoint(before, kubelet.pods()));
         awaitService("the restart of all pods with a fix", 3);
         // The first command was skipped. The corrected build has applied the second.
