@@ -101,7 +101,7 @@
     <!-- Tags select the tests. docs/reference/contributing.md explains each tag, and the profiles change these lists. -->
     <test.excludedTags>slow,planted,upgrade,simulation,exclusive</test.excludedTags>
     <it.excludedTags>slow,planted,upgrade,simulation,exclusive</it.excludedTags>
-    <thorough.excludedTags>thorough</thorough.excludedTags>
+    <thorough.excludedTags>thorough,power</thorough.excludedTags>
     <!-- The tags "simulation" and "exclusive" need JVMs with other options, so each has an execution of its own. -->
     <test.ownJvmsPhase>none</test.ownJvmsPhase>
     <it.ownJvmsPhase>none</it.ownJvmsPhase>
@@ -792,7 +792,7 @@
       </properties>
     </profile>
 
-    <!-- All tests except those tagged "thorough", until one fails. They need the programs of .ci/install. -->
+    <!-- All tests without the tags "thorough" and "power", until one fails. They need the programs of .ci/install. -->
     <profile>
       <id>gate</id>
       <properties>
@@ -813,7 +813,7 @@
       </build>
     </profile>
 
-    <!-- All tests, larger random searches, and all default checks of Error Prone. -->
+    <!-- All tests except the power cuts, larger random searches, and all default checks of Error Prone. -->
     <profile>
       <id>thorough</id>
       <properties>
@@ -821,7 +821,7 @@
         <it.excludedTags>exclusive</it.excludedTags>
         <test.ownJvmsPhase>test</test.ownJvmsPhase>
         <it.ownJvmsPhase>verify</it.ownJvmsPhase>
-        <thorough.excludedTags/>
+        <thorough.excludedTags>power</thorough.excludedTags>
         <test.thorough>true</test.thorough>
         <test.timeout>30 m</test.timeout>
         <test.forks>3</test.forks>
@@ -839,7 +839,20 @@
       </build>
     </profile>
 
-    <!-- The tests that -Dtest names run in one JVM with the default JIT. Only the tag "thorough" still excludes one. -->
+    <!-- Only the tests that cut the power of virtual machines. See docs/reference/power-cuts.md. -->
+    <profile>
+      <id>power-cuts</id>
+      <properties>
+        <groups>power</groups>
+        <thorough.excludedTags>thorough</thorough.excludedTags>
+        <skipUnitTests>true</skipUnitTests>
+        <checks.skip>true</checks.skip>
+        <it.forks>1</it.forks>
+        <test.requirePrerequisites>true</test.requirePrerequisites>
+      </properties>
+    </profile>
+
+    <!-- The tests that -Dtest names run in one JVM with the default JIT. "thorough" and "power" stay excluded. -->
     <profile>
       <id>named-unit-tests</id>
       <activation>
