@@ -234,8 +234,9 @@ final class KubernetesPlay {
                     .map(fields -> fields[4])
                     .toList();
             assertEquals(List.of("/proc", "/data", "/tmp"), writable);
-            assertEquals(
-                    "", plane.shell("find " + process + "/root/data/node -perm /077"), "files that others can use");
+            // RocksDB creates its files with the umask, so their private directory must protect them.
+            String find = "find " + process + "/root/data/node -perm /077 ! -path '*/store/current/*'";
+            assertEquals("", plane.shell(find), "files that others can use");
             application.check(pod);
         }
         System.out.println("none of " + load.acknowledged() + " acknowledged writes is lost");
