@@ -52,7 +52,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An activated member refuses the greeting of any other directory. With automatic joins, a fresh node then leaves
  * this agreement, and joins without a vote. It does so too when a directory that has voted sends a {@link Declaration}.
- * Suppose that A, B and C of five voters return empty, and list only each other. They never greet D and E.
+ * Suppose that A, B and C of five voters return empty, and list only each other. They never greet D and E, so only
+ * the declarations of D and E keep them from founding a second cluster.
  *
  * <p>A member announces adoption and activation, even to itself, only after they are forced (fsynced).
  */
@@ -81,7 +82,9 @@ final class FoundingAgreement {
     private boolean activated;
     private boolean isActivationDurable;
     private long nextGreetingMillis = Long.MIN_VALUE;
-    private long earliestAdoptionMillis = Long.MAX_VALUE;
+
+    /** The end of the wait for declarations, or {@link Long#MAX_VALUE} until that wait begins. */
+    private long waitEndMillis = Long.MAX_VALUE;
 
     FoundingAgreement(
             DurableState recovered, FoundingPlan plan, FoundingId idIfFounder, Timing timing, StartMode mode) {
@@ -184,8 +187,8 @@ final class FoundingAgreement {
     }
 
     /**
-     * Suppose that B greets, and loses its directory long before C first starts. A founding with the old B could never
-     * be activated, and an operator would have to delete all directories.
+     * Drops expired greetings. Suppose that B greets, and loses its directory long before C first starts. A founding
+     * with the old B could never be activated, and an operator would have to delete all directories.
      */
     private void forgetOldGreetings(long nowMillis) {
         greetingEndMillis.forEach((node, endMillis) -> {
@@ -196,19 +199,19 @@ final class FoundingAgreement {
     }
 
     /**
-     * Whether each running voter that lists this node has had the time to connect, and to send its declaration. A lone
-     * founder does not wait, because it stops when it meets another founding.
+     * Begins the wait for declarations unless it has begun, and returns whether it has ended. The wait lets running
+     * voters connect to this node. A lone founder does not wait, because it stops when it meets another founding.
      */
-    private boolean hasAwaitedDeclarations(long nowMillis) {
+    private boolean pollFoundingWait(long nowMillis) {
         long waitMillis = plan.voters().size() == 1 ? 0 : timing.foundingWaitMillis();
-        earliestAdoptionMillis = Math.min(earliestAdoptionMillis, nowMillis + waitMillis);
-        return nowMillis >= earliestAdoptionMillis;
+        waitEndMillis = Math.min(waitEndMillis, nowMillis + waitMillis);
+        return nowMillis >= waitEndMillis;
     }
 
     private void createIfAllGreeted(EffectsBuilder out) {
         if (joinsAutomatically && adopted == null) {
             forgetOldGreetings(out.nowMillis());
-            if (!hasAwaitedDeclarations(out.nowMillis())) {
+            if (!pollFoundingWait(out.nowMillis())) {
                 return;
             }
         }
@@ -318,8 +321,8 @@ final class FoundingAgreement {
         } else {
             MemberId earlier = greetingSenders.put(from.node(), from);
             if (isFounder() && adopted == null && !from.equals(earlier)) {
-                // Wait as long as the sender does. A directory that is lost after the creation blocks the founding.
-                earliestAdoptionMillis = Long.MAX_VALUE;
+                // Begin the wait again, so that the founding is created only when the sender can adopt it.
+                waitEndMillis = Long.MAX_VALUE;
             }
             greetingEndMillis.put(from.node(), out.nowMillis() + GREETING_INTERVALS_MAX * timing.retransmitMillis());
             createIfAllGreeted(out);
@@ -371,7 +374,7 @@ final class FoundingAgreement {
             return;
         }
         if (adopted == null) {
-            if (joinsAutomatically && !(plan.voters().contains(founder) && hasAwaitedDeclarations(out.nowMillis()))) {
+            if (joinsAutomatically && (!plan.voters().contains(founder) || !pollFoundingWait(out.nowMillis()))) {
                 return; // The founder repeats its offer.
             }
             adopt(founding, out);
@@ -384,8 +387,8 @@ final class FoundingAgreement {
         if (!isFounder() || mine == null) {
             return;
         }
-        if (joinsAutomatically && (isRefused || !hasAwaitedDeclarations(out.nowMillis()))) {
-            return; // A restart forgets a refusal, so the founder then waits again.
+        if (joinsAutomatically && (isRefused || !pollFoundingWait(out.nowMillis()))) {
+            return; // The refusal is not durable, so a restarted founder must wait before it activates.
         }
         if (!mine.id().equals(confirmation.id()) || !mine.membership().isVoter(from)) {
             return;

@@ -46,7 +46,8 @@ final class TransferMutants {
                 Mutant.of("unfit-member-stands", "S17", "a member with an unhealthy disk starts an election")
                         .in(
                                 "Election",
-                                "if (!proposer.isIdle() || !(health.mayCanvass() || mayLead(now))) {\n            postpone(now);",
+                                "if (!proposer.isIdle() || !(health.mayCanvass() || mayLead(now))) {\n"
+                                        + "            postpone(now);",
                                 "if (!proposer.isIdle()) {\n            postpone(now);")
                         .caughtBy(
                                 STEPS + "slowMemberLeavesTheFirstTimeoutToTheOthers",

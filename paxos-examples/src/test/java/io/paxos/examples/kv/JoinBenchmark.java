@@ -22,9 +22,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Measures a restart and a join of a server process, as multiples of their <em>baseline</em>. That is the sum of a restart
- * without a state, a forced write of the state's size, and filling that much new memory. Three servers with the default
- * settings take 200 writes per second meanwhile. Each time includes the start of the JVM.
+ * Measures a restart and a join of a server process, as multiples of their <em>baseline</em>. That is the sum of a
+ * restart without a state, a forced write of the state's size, and filling that much new memory. Three servers with the
+ * default settings take 200 writes per second meanwhile. Each time includes the start of the JVM.
  *
  * <p>Usage: {@code paxos-examples/benchmark JoinBenchmark NEW_DIR MIB ROUNDS [OTHER_JAR]}. With another
  * {@code paxos-kv.jar}, each round also measures a join of that server.

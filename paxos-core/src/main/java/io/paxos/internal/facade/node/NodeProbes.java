@@ -46,11 +46,7 @@ public final class NodeProbes implements ServerProbes {
         CheckedConfiguration configuration = node.configuration();
         return configuration.joinsAutomatically()
                 && node.status().role() == NodeStatus.Role.LEARNER
-                && configuration
-                        .settings()
-                        .plan()
-                        .voters()
-                        .contains(node.status().node());
+                && configuration.settings().plan().voters().contains(configuration.node());
     }
 
     /** Until a change is complete, the cluster needs a quorum of the old voters. A new voter replaces none. */

@@ -62,7 +62,7 @@ record PropertyNames(PaxosProperties properties) {
             Pattern.compile("aut|clu|nod|vot|pee|dir|for|rej|joi|gro|tls|adm|onf|exi|clienttls|remotetls");
 
     /** The variables of the command-line tool, which may run in the same container. */
-    private static final Pattern OF_THE_TOOL = Pattern.compile("PAXOS_(KV_.*|USER|PASSWORD)");
+    private static final Pattern TOOL_VARIABLE = Pattern.compile("PAXOS_(KV_.*|USER|PASSWORD)");
 
     /** @param prefix the names to check, such as {@code paxos} */
     void rejectUnknown(String prefix) {
@@ -97,7 +97,7 @@ record PropertyNames(PaxosProperties properties) {
 
     private static boolean isKnownVariable(String variable) {
         String written = normalize(variable);
-        return OF_THE_TOOL.matcher(variable).matches()
+        return TOOL_VARIABLE.matcher(variable).matches()
                 || variable.matches(".*_(SERVICE_(HOST|PORT.*)|PORT(_\\d.*)?)")
                 || ALL.stream()
                         .map(name -> name.replace('.', '_'))

@@ -162,7 +162,7 @@ final class ServerLifecycle implements SmartLifecycle, ApplicationListener<Appli
         isRunning = true;
     }
 
-    /** A lone node that is ready also leads, so a test can rely on {@code isLeader}. Its calls report any failure. */
+    /** Lets a test rely on {@code isLeader}. If the node does not become ready, the test's own calls report why. */
     private static void awaitLeadership(PaxosServer lone) {
         try {
             lone.awaitReady(TEMPORARY_START_MAX);
