@@ -62,6 +62,9 @@ final class FoundingAgreement {
     /** With automatic joins, a greeting counts for this many intervals between greetings. */
     private static final int GREETING_INTERVALS_MAX = 5;
 
+    /** Maximum number of directories for which the founder begins its wait again. */
+    private static final int DIRECTORIES_MAX = 256;
+
     private final MemberId self;
     private final FoundingPlan plan;
     private final FoundingId idIfFounder;
@@ -70,6 +73,10 @@ final class FoundingAgreement {
     private final TreeMap<NodeId, MemberId> greetingSenders = new TreeMap<>();
     private final TreeMap<NodeId, Long> greetingEndMillis = new TreeMap<>();
     private final TreeSet<NodeId> confirmed = new TreeSet<>();
+
+    /** The directories for which the founder has begun its wait again. Each causes that only once. */
+    private final TreeSet<MemberId> awaitedDirectories = new TreeSet<>();
+
     private @Nullable Founding adopted;
 
     /** The founding of a running cluster whose plan differs from this node's. Only used to explain a refusal. */
@@ -319,8 +326,11 @@ final class FoundingAgreement {
                             + (adopted == null ? "is the founder and has adopted none" : "adopted " + adoptedId())
                             + ": two foundings are in conflict");
         } else {
-            MemberId earlier = greetingSenders.put(from.node(), from);
-            if (isFounder() && adopted == null && !from.equals(earlier)) {
+            greetingSenders.put(from.node(), from);
+            if (isFounder()
+                    && adopted == null
+                    && awaitedDirectories.size() < DIRECTORIES_MAX
+                    && awaitedDirectories.add(from)) {
                 // Begin the wait again, so that the founding is created only when the sender can adopt it.
                 waitEndMillis = Long.MAX_VALUE;
             }
@@ -388,7 +398,7 @@ final class FoundingAgreement {
             return;
         }
         if (joinsAutomatically && (isRefused || !pollFoundingWait(out.nowMillis()))) {
-            return; // The refusal is not durable, so a restarted founder must wait before it activates.
+            return; // The refusal is not durable, so a restarted founder waits for the listed voters to repeat it.
         }
         if (!mine.id().equals(confirmation.id()) || !mine.membership().isVoter(from)) {
             return;

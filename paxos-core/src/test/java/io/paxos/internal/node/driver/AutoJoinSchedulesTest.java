@@ -242,6 +242,45 @@ class AutoJoinSchedulesTest {
     }
 
     @Test
+    void aVoterThatCrashesBeforeEachDeclarationBlocksNoReplacement() {
+        List<Pod> followers = found(FIVE).stream()
+                .filter(pod -> pod.status().role() != ReplicaStatus.Role.LEADING)
+                .toList();
+        Pod successor = replace(followers.get(0));
+        Pod unstable = followers.get(1);
+
+        for (int i = 0; i < 15; i++) {
+            cluster.restart(unstable, FIVE);
+            cut(
+                    List.of(unstable),
+                    cluster.pods.stream().filter(pod -> !pod.equals(unstable)).toList());
+            cluster.run(50);
+            cluster.cuts.clear();
+            cluster.run(200);
+            unstable.process = null;
+            cluster.run(1_000);
+        }
+
+        assertTrue(cluster.voters().contains(successor.directory));
+    }
+
+    @Test
+    void gapsInTheGreetingsDoNotPreventTheFounding() {
+        Pod founder = start(1, THREE);
+        start(2, THREE);
+        Pod remote = start(3, THREE);
+
+        for (int i = 0; i < 4; i++) {
+            cluster.run(2_000);
+            cut(List.of(founder), List.of(remote));
+            cluster.run(650);
+            cluster.cuts.clear();
+        }
+
+        assertEquals(3, cluster.voters().size());
+    }
+
+    @Test
     void aStalledReplacementDelaysNoOther() {
         List<Pod> founders = found(FIVE);
         Pod stalled = replace(founders.get(3));

@@ -59,6 +59,10 @@ final class Declarations {
         if (last != null) {
             graceEndMillisByVoter.replaceAll((voter, endMillis) ->
                     last.declaration.heardVoters().contains(voter.node()) ? atMillis + silenceMillis() : endMillis);
+            if (!isRecent(last)) { // An old declaration counts once, or a loop of crashes would block each replacement.
+                var spent = new Declaration(last.declaration.voters(), List.of(), last.declaration.hasVoted());
+                byProcess.put(sender, new Declared(sender, spent, last.atMillis));
+            }
         }
     }
 
