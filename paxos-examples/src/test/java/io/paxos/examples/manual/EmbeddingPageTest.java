@@ -15,17 +15,16 @@ class EmbeddingPageTest {
     @Test
     void snippetsCompile(@TempDir Path project) throws IOException {
         MarkdownPage page = MarkdownPage.read("docs/one-log/embedding.md");
-        String methods = page.section("Snapshots").codeBlocks("java").get(0);
-        String statements = String.join("", page.codeBlocks("java")).replace(methods, "");
+        String machine = page.section("Snapshots").codeBlocks("java").get(0);
+        String statements = String.join("", page.codeBlocks("java")).replace(machine, "");
+        String command =
+                MarkdownPage.read("docs/one-log/tutorial.md").codeBlocks("java").get(0);
 
-        SnippetCompiler.compile(List.of("""
+        SnippetCompiler.compile(List.of(command, machine, """
                 import io.paxos.*;
                 import io.paxos.testing.TestCluster;
                 import io.paxos.transport.netty.admin.AdminServer;
                 import io.paxos.typed.*;
-                import java.io.*;
-                import java.nio.charset.StandardCharsets;
-                import java.util.*;
                 import java.util.concurrent.*;
                 import java.util.function.Supplier;
 
@@ -35,10 +34,6 @@ class EmbeddingPageTest {
                         byte[] writeValueAsBytes(Object value) throws Exception;
                         <T> T readValue(byte[] bytes, Class<T> type) throws Exception;
                     }
-                    abstract static class MemoryWallets implements StateMachine {
-                        final Map<String, Long> balances = new TreeMap<>();
-                        %s
-                    }
                     void publish(long token) {}
                     void run(PaxosNode node, Json json, ScheduledExecutorService scheduler, Supplier<StateMachine> \
                 machines)
@@ -46,6 +41,6 @@ class EmbeddingPageTest {
                         %s
                     }
                 }
-                """.formatted(methods, statements)), project);
+                """.formatted(statements)), project);
     }
 }

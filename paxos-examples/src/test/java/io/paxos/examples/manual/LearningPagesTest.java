@@ -29,10 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the README, the tutorial and the Javadoc's entry points with the code. See also {@link TutorialIT}. */
+/** Compares the README, the tutorials and the Javadoc's entry points with the code. See also {@link TutorialIT}. */
 class LearningPagesTest {
     private final MarkdownPage readme = MarkdownPage.read("README.md");
     private final MarkdownPage tutorial = MarkdownPage.read("docs/one-log/tutorial.md");
+    private final MarkdownPage withSqlite = MarkdownPage.read("docs/one-log/tutorial-sqlite.md");
 
     private static String fileText(String pathInRepository) {
         return MarkdownPage.contentOf(MarkdownPage.REPOSITORY.resolve(pathInRepository));
@@ -83,7 +84,8 @@ class LearningPagesTest {
         String versions = "(?s)<dependency>.*?<version>(.*?)<";
         assertEquals(List.of(library), MarkdownPage.findAll(versions, readme.text()));
         assertEquals(List.of(library, slf4j), MarkdownPage.findAll("(?:netty|simple):([\\w.-]+)", readme.text()));
-        assertEquals(List.of(library, slf4j, sqlite), MarkdownPage.findAll(versions, tutorial.text()));
+        assertEquals(List.of(library, slf4j), MarkdownPage.findAll(versions, tutorial.text()));
+        assertEquals(List.of(sqlite), MarkdownPage.findAll(versions, withSqlite.text()));
     }
 
     @ParameterizedTest
@@ -91,7 +93,8 @@ class LearningPagesTest {
     void theTutorialShowsOnlyLinesOfTheWalletExample(String type) {
         List<String> example =
                 codeLines(fileText("paxos-examples/src/test/java/io/paxos/examples/wallet/" + type + ".java"));
-        String shown = tutorial.codeBlocks("java").stream()
+        String shown = Stream.of(tutorial, withSqlite)
+                .flatMap(page -> page.codeBlocks("java").stream())
                 .filter(source -> SnippetCompiler.nameOf(source).equals(type))
                 .findFirst()
                 .orElseThrow();

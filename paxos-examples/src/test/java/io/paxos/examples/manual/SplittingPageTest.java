@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the wallets of {@code docs/groups/splitting.md}, with the tutorial's command. */
 @Tag("slow")
 class SplittingPageTest {
-    /** Takes the snippet that creates the wallet in memory, and the one that splits. */
+    /** Takes the snippet that splits. */
     private static final String PROGRAM = """
             import io.paxos.*;
             import io.paxos.simulation.StateMachineCheck;
@@ -24,13 +25,12 @@ class SplittingPageTest {
             import java.util.List;
 
             public final class Splits {
-                static StateMachine inMemory() {
-                    %s
-                    return machine;
+                static StateMachine wallet(boolean isOnDisk) {
+                    return isOnDisk ? new KeyedWallets() : Balances.machine();
                 }
 
                 public static List<Object> run(boolean isOnDisk) throws Exception {
-                    try (var cluster = TestHostCluster.of(3, 1, group -> isOnDisk ? new KeyedWallets() : inMemory())) {
+                    try (var cluster = TestHostCluster.of(3, 1, group -> wallet(isOnDisk))) {
                         PaxosHost<StateMachine> host = cluster.host(1);
                         Movement.CODECS.on(host, Movement::account).submit(new Movement("bob", 70)).join();
                         %s
@@ -49,13 +49,13 @@ class SplittingPageTest {
     @Test
     void bothWalletsKeepTheirBalancesInASplit(@TempDir Path project) throws Exception {
         List<String> snippets = MarkdownPage.read("docs/groups/splitting.md").codeBlocks("java");
-        assertEquals(3, snippets.size());
-        String movement = MarkdownPage.read("docs/one-log/tutorial.md").codeBlocks("java").stream()
-                .filter(source -> source.contains("record Movement("))
-                .findFirst()
-                .orElseThrow();
-        SnippetCompiler.compile(
-                List.of(movement, snippets.get(0), PROGRAM.formatted(snippets.get(2), snippets.get(1))), project);
+        assertEquals(2, snippets.size());
+        MarkdownPage tutorial = MarkdownPage.read("docs/one-log/tutorial.md");
+        List<String> sources =
+                new ArrayList<>(tutorial.section("Step 1: the state machine").codeBlocks("java"));
+        sources.add(snippets.get(0));
+        sources.add(PROGRAM.formatted(snippets.get(1)));
+        SnippetCompiler.compile(sources, project);
 
         try (var loader = new URLClassLoader(
                 new URL[] {project.toUri().toURL()}, getClass().getClassLoader())) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the README's sample and both tutorials with real processes. Only Maven and the ports are replaced. */
+/** Follows the README's sample and all tutorials with real processes. Only Maven and the ports are replaced. */
 @Tag("slow")
 class TutorialIT {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");
@@ -35,6 +35,8 @@ class TutorialIT {
     private final List<String> sources = new ArrayList<>();
     private final String tutorial =
             MarkdownPage.read("docs/one-log/tutorial.md").text();
+    private final String withSqlite =
+            MarkdownPage.read("docs/one-log/tutorial-sqlite.md").text();
     private final String onGroups = MarkdownPage.read("docs/groups/tutorial.md").text();
 
     @Test
@@ -59,7 +61,8 @@ class TutorialIT {
 
     @Test
     void theStepsThatBuildTheServicePrintWhatThePageShows() throws IOException {
-        follow(tutorial.substring(0, tutorial.indexOf("## Step 4"))
+        follow(tutorial.substring(0, tutorial.indexOf("## Step 3"))
+                + withSqlite.substring(0, withSqlite.indexOf("## Step 3"))
                 + onGroups.substring(0, onGroups.indexOf("## Step 2")));
     }
 
@@ -67,7 +70,7 @@ class TutorialIT {
     @Test
     @Tag("thorough")
     void everyStepPrintsWhatThePageShows() throws IOException {
-        follow(tutorial + onGroups);
+        follow(tutorial + withSqlite + onGroups);
     }
 
     @SuppressWarnings("try") // The ports only have to stay reserved.
@@ -92,7 +95,7 @@ class TutorialIT {
     }
 
     private void prepare(ShellSession shell, String script) throws IOException {
-        shell.run(script.replace("mvn -q dependency:copy-dependencies\n", "")
+        shell.run(script.replace("mvn -q dependency:copy-dependencies", "true")
                 .replace("target/dependency/*", CLASS_PATH)
                 .replace("~/paxos/paxos-examples/target/paxos-kv.jar", "'" + System.getProperty("kv.jar") + "'"));
     }
