@@ -22,7 +22,7 @@ import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -58,24 +58,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A member announces adoption and activation, even to itself, only after they are forced (fsynced).
  */
 final class FoundingAgreement {
-
-    /** With automatic joins, a greeting counts for this many intervals between greetings. */
-    private static final int GREETING_INTERVALS_MAX = 5;
-
-    /** Maximum number of directories for which the founder begins its wait again. */
-    private static final int DIRECTORIES_MAX = 256;
-
     private final MemberId self;
     private final FoundingPlan plan;
     private final FoundingId idIfFounder;
     private final Timing timing;
     private final boolean joinsAutomatically;
-    private final TreeMap<NodeId, MemberId> greetingSenders = new TreeMap<>();
-    private final TreeMap<NodeId, Long> greetingEndMillis = new TreeMap<>();
+    private final Greetings greetings;
+    private final FoundingWait wait;
     private final TreeSet<NodeId> confirmed = new TreeSet<>();
-
-    /** The directories for which the founder has begun its wait again. Each causes that only once. */
-    private final TreeSet<MemberId> awaitedDirectories = new TreeSet<>();
 
     private @Nullable Founding adopted;
 
@@ -90,9 +80,6 @@ final class FoundingAgreement {
     private boolean isActivationDurable;
     private long nextGreetingMillis = Long.MIN_VALUE;
 
-    /** The end of the wait for declarations, or {@link Long#MAX_VALUE} until that wait begins. */
-    private long waitEndMillis = Long.MAX_VALUE;
-
     FoundingAgreement(
             DurableState recovered, FoundingPlan plan, FoundingId idIfFounder, Timing timing, StartMode mode) {
         this.joinsAutomatically = mode.isAutomatic();
@@ -103,7 +90,8 @@ final class FoundingAgreement {
         this.adopted = recovered.founding();
         this.activated = recovered.activated();
         this.isActivationDurable = recovered.activated();
-        greetingSenders.put(self.node(), self);
+        this.greetings = new Greetings(self, timing);
+        this.wait = new FoundingWait(plan, timing);
     }
 
     /** Whether this member may promise and vote: its activation is durable. */
@@ -135,7 +123,7 @@ final class FoundingAgreement {
         FoundingPlan awaited =
                 awaitsConfirmations ? FoundingPlan.of(requireAdopted().membership()) : plan;
         for (NodeId node : awaited.voters()) {
-            boolean done = awaitsConfirmations ? confirmed.contains(node) : greetingSenders.containsKey(node);
+            boolean done = awaitsConfirmations ? confirmed.contains(node) : greetings.contains(node);
             if (!done) {
                 waiting.add(node);
             }
@@ -193,39 +181,20 @@ final class FoundingAgreement {
         }
     }
 
-    /**
-     * Drops expired greetings. Suppose that B greets, and loses its directory long before C first starts. A founding
-     * with the old B could never be activated, and an operator would have to delete all directories.
-     */
-    private void forgetOldGreetings(long nowMillis) {
-        greetingEndMillis.forEach((node, endMillis) -> {
-            if (nowMillis > endMillis && !node.equals(self.node())) {
-                greetingSenders.remove(node);
-            }
-        });
-    }
-
-    /**
-     * Begins the wait for declarations unless it has begun, and returns whether it has ended. The wait lets running
-     * voters connect to this node. A lone founder does not wait, because it stops when it meets another founding.
-     */
-    private boolean pollFoundingWait(long nowMillis) {
-        long waitMillis = plan.voters().size() == 1 ? 0 : timing.foundingWaitMillis();
-        waitEndMillis = Math.min(waitEndMillis, nowMillis + waitMillis);
-        return nowMillis >= waitEndMillis;
-    }
-
     private void createIfAllGreeted(EffectsBuilder out) {
         if (joinsAutomatically && adopted == null) {
-            forgetOldGreetings(out.nowMillis());
-            if (!pollFoundingWait(out.nowMillis())) {
+            greetings.expire(out.nowMillis());
+            if (!wait.poll(out.nowMillis())) {
                 return;
             }
         }
-        if (!isFounder() || adopted != null || !greetingSenders.keySet().containsAll(plan.voters())) {
+        if (!isFounder() || adopted != null || !plan.voters().stream().allMatch(greetings::contains)) {
             return;
         }
-        List<MemberId> voters = plan.voters().stream().map(greetingSenders::get).toList();
+        List<MemberId> voters = plan.voters().stream()
+                .map(greetings::senderOf)
+                .map(Objects::requireNonNull)
+                .toList();
         Founding created;
         try {
             created =
@@ -307,7 +276,7 @@ final class FoundingAgreement {
             reportConflict(
                     out, from + " greets as a founding voter but is not among the founding voters " + plan.voters());
         } else if (greeting.configuration() != plan.checksum()) {
-            greetingEndMillis.replace(from.node(), Long.MIN_VALUE); // Its earlier greeting no longer holds.
+            greetings.remove(from.node()); // Its earlier greeting no longer holds.
             reportConflict(
                     out,
                     from + " is configured with another founding plan than this node, which has " + plan.describe()
@@ -326,15 +295,10 @@ final class FoundingAgreement {
                             + (adopted == null ? "is the founder and has adopted none" : "adopted " + adoptedId())
                             + ": two foundings are in conflict");
         } else {
-            greetingSenders.put(from.node(), from);
-            if (isFounder()
-                    && adopted == null
-                    && awaitedDirectories.size() < DIRECTORIES_MAX
-                    && awaitedDirectories.add(from)) {
-                // Begin the wait again, so that the founding is created only when the sender can adopt it.
-                waitEndMillis = Long.MAX_VALUE;
+            if (isFounder() && adopted == null && greetings.isNewcomer(from, out.nowMillis())) {
+                wait.reset(); // The founding is then created only when the sender can adopt it.
             }
-            greetingEndMillis.put(from.node(), out.nowMillis() + GREETING_INTERVALS_MAX * timing.retransmitMillis());
+            greetings.add(from, out.nowMillis());
             createIfAllGreeted(out);
         }
     }
@@ -384,7 +348,7 @@ final class FoundingAgreement {
             return;
         }
         if (adopted == null) {
-            if (joinsAutomatically && (!plan.voters().contains(founder) || !pollFoundingWait(out.nowMillis()))) {
+            if (joinsAutomatically && (!plan.voters().contains(founder) || !wait.poll(out.nowMillis()))) {
                 return; // The founder repeats its offer.
             }
             adopt(founding, out);
@@ -397,7 +361,7 @@ final class FoundingAgreement {
         if (!isFounder() || mine == null) {
             return;
         }
-        if (joinsAutomatically && (isRefused || !pollFoundingWait(out.nowMillis()))) {
+        if (joinsAutomatically && (isRefused || !wait.poll(out.nowMillis()))) {
             return; // The refusal is not durable, so a restarted founder waits for the listed voters to repeat it.
         }
         if (!mine.id().equals(confirmation.id()) || !mine.membership().isVoter(from)) {

@@ -82,9 +82,9 @@ final class LearnerMutants {
                 Mutant.of("founding-waits-for-learners", "M5", "the founder also waits for the learners")
                         .in(
                                 "FoundingAgreement",
-                                "|| !greetingSenders.keySet().containsAll(plan.voters())) {",
-                                "|| !greetingSenders.keySet().containsAll(plan.voters())"
-                                        + " || !greetingSenders.keySet().containsAll(plan.learners())) {")
+                                "|| !plan.voters().stream().allMatch(greetings::contains)) {",
+                                "|| !plan.voters().stream().allMatch(greetings::contains)"
+                                        + " || !plan.learners().stream().allMatch(greetings::contains)) {")
                         .thatStalls(),
                 Mutant.of("pushes-without-bound", "R7", "the leader sends values to a lagging learner without a limit")
                         .in(

@@ -281,6 +281,65 @@ class AutoJoinSchedulesTest {
     }
 
     @Test
+    void aNodeThatReturnsAndThenLosesItsDirectoryBlocksNoFounding() {
+        start(1, THREE);
+        Pod second = start(2, THREE);
+        cluster.run(1_000);
+        second.process = null;
+        cluster.run(2_000);
+        start(3, THREE);
+        cluster.run(10_000);
+        cluster.restart(second, THREE);
+        cluster.run(1_000);
+        replace(second);
+        cluster.run(30_000);
+        assertTrue(
+                cluster.hasSettledOn(cluster.pods),
+                () -> cluster.pods.get(0).problems().toString());
+    }
+
+    @Test
+    void aLongSeriesOfLostDirectoriesBlocksNoFounding() {
+        start(1, THREE);
+        start(3, THREE);
+        Pod second = start(2, THREE);
+        for (int i = 0; i < 270; i++) {
+            cluster.run(300);
+            second = replace(second);
+        }
+        cluster.run(30_000);
+        assertTrue(
+                cluster.hasSettledOn(cluster.pods),
+                () -> cluster.pods.get(0).problems().toString());
+    }
+
+    @Test
+    void aFounderWaitsAgainForNodesThatReturn() {
+        List<Pod> old = found(AutoJoinCluster.ids(2, 3, 4, 5, 6));
+        old.subList(0, 2).forEach(cluster::delete);
+        Pod outsider = start(1, THREE);
+        Pod second = start(2, THREE);
+        cut(old.subList(2, 5), List.of(second));
+        cluster.run(500);
+        second.process = null;
+        cluster.run(10_000);
+        cluster.cuts.clear();
+        Pod third = start(3, THREE);
+        cut(old.subList(2, 5), List.of(third));
+        cluster.run(500);
+        third.process = null;
+        cluster.run(10_000);
+        cluster.restart(second, THREE);
+        cluster.restart(third, THREE);
+        cut(old.subList(2, 5), List.of(second, third));
+        cluster.run(500);
+        cluster.cuts.clear();
+        cluster.run(8_000);
+        assertTrue(
+                outsider.status().founding().isNone(), () -> outsider.problems().toString());
+    }
+
+    @Test
     void aStalledReplacementDelaysNoOther() {
         List<Pod> founders = found(FIVE);
         Pod stalled = replace(founders.get(3));
