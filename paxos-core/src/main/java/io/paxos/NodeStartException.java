@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.StartFailures;
+
 /**
  * A node could not start, or a directory could not be formatted. The message names the cause, the directory or address,
  * and the remedy.
@@ -25,9 +27,17 @@ public final class NodeStartException extends PaxosException {
         return false;
     }
 
-    /** Returns false, because an operator must act first. */
+    /** Returns false, because the call has no outcome to wait for. See {@link #needsOperator}. */
     @Override
     public boolean isTransient() {
         return false;
+    }
+
+    /**
+     * Returns whether another start would fail in the same way, as with a damaged directory or an outdated release. It
+     * is false for a cause that can pass, such as a used port, a locked directory or a full disk.
+     */
+    public boolean needsOperator() {
+        return StartFailures.isLasting(this);
     }
 }

@@ -467,10 +467,12 @@ class PaxosNodeTest {
             NodeBuilder other = duplicateOfFirst(cluster);
             NodeStartException inUse = assertThrows(NodeStartException.class, other::start);
             assertFalse(inUse.getMessage().contains("\n"));
+            assertFalse(inUse.needsOperator());
             cluster.node(1).close();
             NodeStartException foreign = assertThrows(
                     NodeStartException.class, () -> other.cluster("another").start());
             assertTrue(foreign.getMessage().contains("another"), foreign.getMessage());
+            assertTrue(foreign.needsOperator());
         }
     }
 
