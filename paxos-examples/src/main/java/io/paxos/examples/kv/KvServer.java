@@ -142,7 +142,7 @@ public final class KvServer implements AutoCloseable {
         try {
             server.listen();
             server.admin = admin.isEnabled() ? new KvAdmin(admin, settings, server.page, backend) : null;
-            server.serve(backend.start(security, server.endReason::complete));
+            server.serveUnlessStopped(backend.start(security, server.endReason::complete));
         } catch (Throwable thrown) { // errors too, or the port would stay open
             server.close();
             throw thrown;
@@ -187,6 +187,17 @@ public final class KvServer implements AutoCloseable {
                 address,
                 ClientLimit.ofThisProcess(groups == null ? 0 : groups.replicasPerHost()),
                 new KvConnection.Port(limits, table, backend.log(), routes, memory, refusals, security.gate));
+    }
+
+    /** A node that stops at once also ends the threads of the client port. Its own reason then matters more. */
+    private void serveUnlessStopped(PaxosServer started) throws IOException {
+        try {
+            serve(started);
+        } catch (IOException unbound) {
+            if (started.health().isLive()) {
+                throw unbound;
+            }
+        }
     }
 
     private void serve(PaxosServer started) throws IOException {
