@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.build.GoldenFile;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.message.Skip;
+import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.model.Decline;
 import io.paxos.model.Incarnation;
@@ -18,6 +19,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import io.paxos.model.Value;
 import io.paxos.storage.FileStorage;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -27,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -115,6 +118,18 @@ class FailureFormatsTest {
         assertArrayEquals(golden("skip-command"), command.payload());
         assertEquals(SKIP, SkipCodec.decidedBy(command, 42));
         assertNull(SkipCodec.decidedBy(command, 43));
+    }
+
+    @Test
+    void theNotesOfABackupAreWrittenAsInTheirSampleAndReadBack() throws IOException {
+        List<SkipNote> notes = Stream.of(SkipNote.Kind.values())
+                .map(kind -> new SkipNote(kind, SKIP))
+                .toList();
+        byte[] written = SkipNote.addTo(new Batch(0, 7, 1, List.of(Command.noOp())).encode(), notes)
+                .bytes();
+
+        assertArrayEquals(golden("skip-notes"), written);
+        assertEquals(notes, SkipNote.in(Value.of(golden("skip-notes"))));
     }
 
     @Test
