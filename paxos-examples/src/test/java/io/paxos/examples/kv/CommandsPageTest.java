@@ -7,6 +7,7 @@ import io.paxos.examples.manual.MarkdownPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,6 +62,42 @@ class CommandsPageTest {
         }
 
         assertEquals(existing, new TreeSet<>(MarkdownPage.findAll("`(?:GET|POST) (/[a-z-]*)`", page.text())));
+    }
+
+    @Test
+    void theGuidesUseOnlyExistingCommandsAndOptions() throws IOException {
+        CommandLine tool = Main.commandLine();
+        List<String> unknown = new ArrayList<>();
+        for (MarkdownPage guide : MarkdownPage.guides()) {
+            List<String> lines = new ArrayList<>(MarkdownPage.findAll(
+                    "(?m)^ *(?:\\$ )?paxos-kv ([^#\\n]+)", guide.text().replace("\\\n", " ")));
+            for (String span : guide.codeSpans()) {
+                lines.addAll(MarkdownPage.findAll(
+                        "^(?:paxos-kv |(?=(?:member|host|group|command|journal|transaction) [a-z]+(?: |$)))(.+)",
+                        span));
+            }
+            lines.stream().filter(line -> !exists(tool, line)).forEach(line -> unknown.add(guide.file() + ": " + line));
+        }
+
+        assertEquals(List.of(), unknown);
+    }
+
+    /** Returns whether the first words name a command, which has each of the options. */
+    private static boolean exists(CommandLine tool, String line) {
+        CommandLine command = tool;
+        for (String word : line.split("\\s+", -1)) {
+            if (command.getSubcommands().containsKey(word)) {
+                command = command.getSubcommands().get(word);
+            } else if (word.startsWith("--")) {
+                if (!command.getCommandSpec().optionsMap().containsKey(word.split("=", -1)[0])) {
+                    return false;
+                }
+            } else if (!command.getSubcommands().isEmpty()
+                    && !command.getCommandName().equals("backup")) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the visible commands that have no visible subcommand, by their full names. */

@@ -42,6 +42,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -206,6 +207,27 @@ class ChangingPageTest {
                 snippets.stream()
                         .filter(snippet -> !source.contains(snippet.replaceAll("\\s", "")))
                         .toList());
+    }
+
+    @Test
+    void aValueMachineDeclaresTheReleaseOfEachCommand() {
+        BiFunction<Long, Command, Transition<Long, Long>> step = (count, command) -> new Transition<>(count + 1, count);
+        var machine = ValueMachine.of(CODECS, 0L, Codec.LONG, step)
+                .withRelease(2, command -> command instanceof Refund ? 2 : 1);
+
+        assertEquals(2, machine.requiredRelease(CODECS.commands().encode(new Refund())));
+        assertEquals(1, machine.requiredRelease(CODECS.commands().encode(new Order(5, null))));
+    }
+
+    @Test
+    void anOldNodeWithAStrictCodecRefusesAnUndeclaredField() {
+        try (var cluster = TestCluster.of(1, OldShop::new)) {
+            var call = CODECS.on(cluster.leader()).submit(new Order(100, 10L));
+
+            assertInstanceOf(
+                    InvalidCommandException.class,
+                    assertThrows(CompletionException.class, call::join).getCause());
+        }
     }
 
     @Test

@@ -16,31 +16,34 @@ class EmbeddingPageTest {
     void snippetsCompile(@TempDir Path project) throws IOException {
         MarkdownPage page = MarkdownPage.read("docs/one-log/embedding.md");
         String machine = page.section("Snapshots").codeBlocks("java").get(0);
-        String statements = String.join("", page.codeBlocks("java")).replace(machine, "");
+        String kinds =
+                page.section("Several kinds of commands").codeBlocks("java").get(0);
+        String statements =
+                String.join("", page.codeBlocks("java")).replace(machine, "").replace(kinds, "");
         String command =
                 MarkdownPage.read("docs/one-log/tutorial.md").codeBlocks("java").get(0);
 
-        SnippetCompiler.compile(List.of(command, machine, """
+        SnippetCompiler.compile(
+                List.of(command, machine, """
+                import com.fasterxml.jackson.annotation.*;
                 import io.paxos.*;
                 import io.paxos.testing.TestCluster;
                 import io.paxos.transport.netty.admin.AdminServer;
                 import io.paxos.typed.*;
                 import java.util.concurrent.*;
                 import java.util.function.Supplier;
+                import tools.jackson.databind.DeserializationFeature;
+                import tools.jackson.databind.json.JsonMapper;
 
                 final class Embedding {
                     record Order(String item, int count) {}
-                    interface Json {
-                        byte[] writeValueAsBytes(Object value) throws Exception;
-                        <T> T readValue(byte[] bytes, Class<T> type) throws Exception;
-                    }
+                    %s
                     void publish(long token) {}
-                    void run(PaxosNode node, Json json, ScheduledExecutorService scheduler, Supplier<StateMachine> \
-                machines)
+                    void run(PaxosNode node, ScheduledExecutorService scheduler, Supplier<StateMachine> machines)
                             throws Exception {
                         %s
                     }
                 }
-                """.formatted(statements)), project);
+                """.formatted(kinds, statements)), ShopProject.CLASS_PATH, project);
     }
 }

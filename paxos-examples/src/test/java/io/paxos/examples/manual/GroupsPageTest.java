@@ -25,7 +25,7 @@ class GroupsPageTest {
             import io.paxos.transport.netty.client.*;
             import java.nio.file.Path;
             import java.time.*;
-            import java.util.List;
+            import java.util.*;
             import java.util.concurrent.*;
             import java.util.function.IntFunction;
             import org.springframework.context.annotation.*;
@@ -39,6 +39,8 @@ class GroupsPageTest {
                 static byte[] deposit(String account, long cents) { return new byte[0]; }
 
                 static byte[] balance(String account) { return new byte[0]; }
+
+                interface Accounts { Optional<ClientRight> rightOf(String user, String password); }
 
                 static byte[] sumOfBalances;
                 static HostBuilder<Orders> builder;
@@ -58,8 +60,11 @@ class GroupsPageTest {
             groups/hosts         | PaxosHost<Orders> host
             groups/backup        | PaxosHost<Orders> host
             one-log/backup       | PaxosNode node, Path file
+            one-log/deployment   | NodeBuilder builder
             one-log/guarantees   | ReplicatedLog log, byte[] command
             one-log/membership   | PaxosNode node
+            one-log/regions      | NodeBuilder builder
+            one-log/security     | PaxosNode node, Accounts accounts, String password
             one-log/reads        | ReplicatedLog log, byte[] query
             """)
     void theSnippetsCompile(String page, String parameters, @TempDir Path project) throws IOException {

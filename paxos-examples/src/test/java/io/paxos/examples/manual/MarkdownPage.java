@@ -26,6 +26,20 @@ public record MarkdownPage(Path file, String text) {
         return new MarkdownPage(file, contentOf(file));
     }
 
+    /** Returns the README and the pages of the manual, except the reference. */
+    public static List<MarkdownPage> guides() throws IOException {
+        List<MarkdownPage> pages = new ArrayList<>(List.of(read("README.md")));
+        for (String part : List.of("one-log", "groups", "server")) {
+            filesBelow(REPOSITORY.resolve("docs").resolve(part), ".md").forEach(file -> pages.add(read(file)));
+        }
+        return pages;
+    }
+
+    /** Returns the code within the prose, without its backticks. */
+    public List<String> codeSpans() {
+        return findAll("`([^`]+)`", text.replaceAll("(?ms)^ *```.*?^ *```$", ""));
+    }
+
     static String contentOf(Path file) {
         try {
             return Files.readString(file);
