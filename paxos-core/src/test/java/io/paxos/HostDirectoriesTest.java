@@ -91,7 +91,7 @@ class HostDirectoriesTest {
             PaxosHost<?> refused = hosts.start(1);
             assertEquals(
                     "the host stopped permanently: its subdirectory groups is empty, but held group 1. Mount it, or"
-                            + " start with --rejoin or join(true), and run host replace n1",
+                            + " start with --join or join(true), and run host replace n1",
                     refused.awaitEnd().reason());
             assertTrue(refused.needsOperator());
             assertEquals(List.of("lost+found"), replicaDirectories(hosts, 1));
@@ -150,7 +150,7 @@ class HostDirectoriesTest {
             PaxosHost<?> wiped = hosts.start(3, builder -> builder.hosts(four).formatIfEmpty(true));
 
             hosts.await("the advice", () -> wiped.health().reasons().stream()
-                    .anyMatch(reason -> reason.endsWith("start with rejoin, and run `host replace`")));
+                    .anyMatch(reason -> reason.endsWith("start with join, and run `host replace`")));
             assertTrue(wiped.health().isLive());
         }
     }

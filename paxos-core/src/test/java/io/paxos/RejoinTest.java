@@ -136,7 +136,7 @@ class RejoinTest {
             assertTrue(
                     reason.matches(
                             "this directory was wiped or replaced: n[12] reports that this node is not part of its"
-                                    + " founding, so its votes do not count; start it with rejoin to follow without a"
+                                    + " founding, so its votes do not count; start it with join to follow without a"
                                     + " vote, then run `member replace n3`"),
                     reason);
             cluster.stop(cluster.node(3));
@@ -214,7 +214,7 @@ class RejoinTest {
             PaxosNode refused = cluster.start(1, allMembers);
             eventually("it is refused", () -> refused.status().refusedBy().isPresent());
             String reason = refused.health().reasons().get(0);
-            assertTrue(reason.contains("Keep the other members among the voters, start with rejoin"), reason);
+            assertTrue(reason.contains("Keep the other members among the voters, start with join"), reason);
             cluster.stop(refused);
 
             assertRegainsItsVote(cluster, cluster.start(1, allMembers.andThen(builder -> builder.rejoin(true))));

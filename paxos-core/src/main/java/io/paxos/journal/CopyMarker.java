@@ -52,7 +52,7 @@ final class CopyMarker {
                     "journal directory " + storage + ": holds the file " + FILE
                             + ". This node has run on a copy of its directory, and may have lost promises and votes."
                             + " Use the original directory, or start with an empty one; a voter then needs"
-                            + " rejoin(true). See docs/one-log/operations.md");
+                            + " join(true). See docs/one-log/operations.md");
         }
     }
 }

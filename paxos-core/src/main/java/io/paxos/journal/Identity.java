@@ -242,7 +242,7 @@ record Identity(
                     file,
                     0,
                     "the identity is cut short or does not match its checksum. Do not restore it from a copy."
-                            + " Move the directory away and start with an empty one; a voter needs rejoin(true)");
+                            + " Move the directory away and start with an empty one; a voter needs join(true)");
         }
         in.getLong();
         int version = Short.toUnsignedInt(in.getShort());

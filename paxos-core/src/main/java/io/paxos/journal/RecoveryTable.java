@@ -66,7 +66,7 @@ enum RecoveryTable {
     LAST_SEGMENT_MISSING(
             segment(EnumSet.of(SegmentState.MISSING), EnumSet.of(LAST)),
             Decision.REFUSE_PROMISE_LOST,
-            "the promise is lost; move the directory away and rejoin with an empty one"),
+            "the promise is lost; move the directory away and join with an empty one"),
     SEGMENT_MISSING(
             segment(EnumSet.of(SegmentState.MISSING), EnumSet.of(FOLLOWED)),
             Decision.UNKNOWN_SLOTS,

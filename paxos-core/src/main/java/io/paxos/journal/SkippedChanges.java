@@ -80,6 +80,6 @@ final class SkippedChanges {
                 JournalException.Kind.DAMAGED,
                 "journal directory " + directory.storage()
                         + ": damaged slots may hide a membership change that this node has not recorded."
-                        + " Move the directory away, rejoin with an empty one, and replace the member");
+                        + " Move the directory away, join with an empty one, and replace the member");
     }
 }

@@ -28,6 +28,6 @@ public record CopyRefusal(NodeId by, Why why, String detail) {
                 : "this process runs on a copy of its directory: another process has used the same boot number";
         return what + ". " + by + " refuses this one: " + detail
                 + ". Do not start this directory again. If the other process or its directory exists, use that one."
-                + " Otherwise start with an empty directory and rejoin, so that the node follows without a vote";
+                + " Otherwise start with an empty directory and join, so that the node follows without a vote";
     }
 }

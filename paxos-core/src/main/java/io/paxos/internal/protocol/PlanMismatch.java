@@ -21,7 +21,8 @@ public final class PlanMismatch {
 
     /** Returns the text for an empty node with automatic joins, which no cluster has accepted yet. */
     public static String awaitsAdmission(NodeId self) {
-        return "waits for its admission: every voter must list " + self + ". The health of a voter shows any obstacle";
+        return "waits for its admission: every voter must list " + self + ", and all listed nodes must run."
+                + " The health of a voter shows any obstacle";
     }
 
     /** Returns the text for an existing member, which ignores its configuration and uses the stored membership. */
@@ -46,7 +47,7 @@ public final class PlanMismatch {
                     ? "Keep the other members among the voters"
                     : "Configure these values";
             return "this directory is not the one that " + self + " founded the cluster with, and " + report + ". "
-                    + remedy + ", start with rejoin, and run `" + command + " replace`";
+                    + remedy + ", start with join, and run `" + command + " replace`";
         }
         if (actualPlan.isLearner(self)) {
             return report + ". Configure these values";

@@ -146,7 +146,7 @@ final class RollbackDetector {
                     + seen.voted() + ", but here the promise is " + shared.acceptor.promised()
                     + (voteLost ? " and that vote is missing" : "")
                     + ". This node must not vote again. Move this directory away, and start with an empty one"
-                    + " and rejoin(true)";
+                    + " and join(true)";
             out.notice(new Notice.MustStop(reason, true));
         }
     }

@@ -158,7 +158,7 @@ class NonVotingReplicaTest {
         Founding otherAlpha = new Founding(FOUNDING, members(3, Given.MAJORITY, 7));
         wanted().notice(new Notice.MustStop("this directory is not the one that n3 founded the cluster with, and n1"
                         + " reports that the cluster was founded with another plan: voters [n1, n2, n3], quorums"
-                        + " majority, alpha 7. Configure these values, start with rejoin, and run `member replace`"))
+                        + " majority, alpha 7. Configure these values, start with join, and run `member replace`"))
                 .of(start(fresh(NEW_C)).hear(A, new FollowAnswer(otherAlpha, SEVEN, 2)));
     }
 

@@ -36,7 +36,8 @@ record FreshSnapshot(SnapshotServerPort server, BackupConsole console) {
             checkIo(
                     allowsStale,
                     doubt + " (" + obstacle.get()
-                            + "); back up another node, or use --allow-stale if the majority is lost");
+                            + "); back up another node, or use --allow-stale if the majority is lost. If the node waits"
+                            + " at a failed command, stop it, and omit --server");
             console.warning(doubt + "; the backup may lack recent writes");
         }
         long wanted = lastAppliedSlot(server.info());

@@ -50,7 +50,7 @@ public final class DeploymentOptions {
         boolean isUnformatted = isHost ? DataDirectory.isUnformattedHost(data) : DataDirectory.isUnformatted(data);
         if (noFormat && isUnformatted) {
             throw new LastingFailure("--data: " + data + " holds no log, and --no-format is set. Mount the disk. If"
-                    + " it is lost, start once with --rejoin and without --no-format");
+                    + " it is lost, start once with --join and without --no-format");
         }
         return isUnformatted;
     }

@@ -66,7 +66,7 @@ public record HostDirectory(Storage root, Closeable lock, HostIdentity identity,
             if (!identity.founding().isNone() && !hasPlacement && !configuration.join()) {
                 throw new JournalException(
                         JournalException.Kind.NOT_FORMATTED,
-                        "its subdirectory " + PLACEMENT + " holds no log. Mount it, or start with --rejoin or"
+                        "its subdirectory " + PLACEMENT + " holds no log. Mount it, or start with --join or"
                                 + " join(true), and run host replace");
             }
             isOpen = true;

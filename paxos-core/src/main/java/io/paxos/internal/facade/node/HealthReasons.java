@@ -138,7 +138,7 @@ public final class HealthReasons {
         List<Problem> reasons = new ArrayList<>(ProblemCode.UNREACHABLE.problems(unreachable));
         for (NodeId voter : wiped) {
             reasons.add(ProblemCode.VOTE_LOST.problem(voter + " has lost its vote, because it runs on a new directory:"
-                    + " start it with rejoin, and run `" + command + " replace " + voter + "`"));
+                    + " let it run with join, and then run `" + command + " replace " + voter + "`"));
         }
         return reasons;
     }
@@ -249,7 +249,7 @@ public final class HealthReasons {
             }
             return "this directory was wiped or replaced: " + status.refusedBy().get()
                     + " reports that this node is not part of"
-                    + " its founding, so its votes do not count; start it with rejoin to follow without a vote,"
+                    + " its founding, so its votes do not count; start it with join to follow without a vote,"
                     + " then run `" + command + " replace " + status.node() + "`";
         }
         if (status.role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE

@@ -321,17 +321,16 @@ public final class NodeStarter {
             logFormatted(start.directory(), start.cluster(), start.node());
         } else if (result == NodeStart.Preparation.LACKS_LOG) {
             throw SettingsAtFault.mark(
-                    new NodeStartException("directory " + configuration.directory() + " holds no log of a node. If the"
-                            + " cluster is new, call formatIfEmpty(true) on the builder, or PaxosNode.format once. "
+                    new NodeStartException("directory " + configuration.directory() + " holds no log of a node. If it"
+                            + " ran before, mount its disk. With autoJoin(true) on all members, an empty node founds a"
+                            + " cluster or joins one by itself. Otherwise, only if the cluster is new,"
+                            + " call formatIfEmpty(true) on the builder, or PaxosNode.format once. "
                             + JOIN_ADVICE
-                            + ". If it ran before, its disk is lost or not mounted, and must not be formatted: mount"
-                            + " it, or call rejoin(true) to follow without a vote. With autoJoin(true) on all"
-                            + " members, each of these cases needs no further step"),
+                            + ". Do the same if its disk is lost"),
                     "autoJoin",
                     "directory",
                     "formatIfEmpty",
-                    "join",
-                    "rejoin");
+                    "join");
         }
     }
 

@@ -145,7 +145,7 @@ public record HostIdentity(ClusterId cluster, NodeId node, FoundingId founding, 
     private static JournalException damaged(String directory) {
         return new JournalException(
                 JournalException.Kind.DAMAGED,
-                directory + ": the file " + FILE + " is damaged. Move the directory away, start with --rejoin or"
-                        + " rejoin(true), and run host replace");
+                directory + ": the file " + FILE + " is damaged. Move the directory away, start with --join or"
+                        + " join(true), and run host replace");
     }
 }

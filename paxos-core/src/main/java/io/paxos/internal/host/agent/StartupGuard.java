@@ -67,7 +67,7 @@ final class StartupGuard {
             String groups = "group " + lost.get(0) + (lost.size() > 1 ? " and " + (lost.size() - 1) + " more" : "");
             throw new JournalException(
                     JournalException.Kind.NOT_FORMATTED,
-                    "its subdirectory groups is empty, but held " + groups + ". Mount it, or start with --rejoin or"
+                    "its subdirectory groups is empty, but held " + groups + ". Mount it, or start with --join or"
                             + " join(true), and run host replace " + self);
         }
     }

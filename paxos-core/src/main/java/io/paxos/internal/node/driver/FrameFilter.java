@@ -104,7 +104,7 @@ public final class FrameFilter {
     static String secondFoundingReason(NodeId sender) {
         return "this node has founded a second cluster: " + sender + " counts it as a member of another one with the"
                 + " same name, which lacks the commands applied here. If this node lost its directory, move the new"
-                + " one away, configure the current members, start with rejoin(true) or --rejoin, and run"
+                + " one away, configure the current members, start with join(true) or --join, and run"
                 + " member replace. If it was restored separately, start it empty with join(true) or --join, and run"
                 + " member add, or member replace if the other cluster already lists it as a voter."
                 + " With automatic joins, an empty directory and the current members suffice in both cases."

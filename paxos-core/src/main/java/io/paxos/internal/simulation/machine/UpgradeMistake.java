@@ -15,7 +15,8 @@ enum UpgradeMistake {
     NEW_EFFECT(
             "an old command has a new effect",
             "keep its effect, result, events and keys, and the names of its fields. Switch to new behavior only when"
-                    + " Entry.agreedRelease() has reached the new release"),
+                    + " Entry.agreedRelease() has reached the new release. If only a digest differs, the state may"
+                    + " have a new field: let its codec omit that field while it is null"),
     UNDECLARED_COMMAND(
             "a new command or field is not declared",
             "raise release(), and return it from requiredRelease or releaseFor for this command. Let the codec omit a"

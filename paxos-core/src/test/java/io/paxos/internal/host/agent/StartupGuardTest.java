@@ -25,7 +25,7 @@ class StartupGuardTest {
     @Test
     void hostThatHasReportedDirectoriesIsRefused() {
         assertEquals(
-                "its subdirectory groups is empty, but held group 1 and 2 more. Mount it, or start with --rejoin or"
+                "its subdirectory groups is empty, but held group 1 and 2 more. Mount it, or start with --join or"
                         + " join(true), and run host replace n1",
                 assertThrows(JournalException.class, () -> guard.allowsReplicas(ready, founded(planned), 0))
                         .getMessage());

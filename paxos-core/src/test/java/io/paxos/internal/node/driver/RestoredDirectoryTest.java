@@ -45,7 +45,7 @@ class RestoredDirectoryTest {
     private static void assertStoppedAsCopy(TurnedNode node) {
         assertTrue(node.journal.markedAsCopy);
         assertEquals(1, node.stops.size(), node.stops::toString);
-        assertTrue(node.stops.get(0).matches(".*used boot 2 .*copy of its directory.*rejoin.*"), node.stops::toString);
+        assertTrue(node.stops.get(0).matches(".*used boot 2 .*copy of its directory.* join.*"), node.stops::toString);
     }
 
     private static InstallResult snapshot(long ownDue, long processId) {

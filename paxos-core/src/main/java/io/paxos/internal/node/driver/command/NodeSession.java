@@ -284,7 +284,7 @@ public final class NodeSession {
         return "another process of this member has used boot " + boot
                 + " or a later one: this process runs on a copy of"
                 + " its directory, and may have lost promises and votes. Do not start it again."
-                + " Move this directory away, and start with an empty one and rejoin(true)";
+                + " Move this directory away, and start with an empty one and join(true)";
     }
 
     public void onEarlyResults(EarlyResults early, long nowMillis) {

@@ -113,13 +113,12 @@ final class ChangeMessages {
     static Open unreachable(NodeId node, MemberTable table, KnownMembers members) {
         int agreedRelease = members.releases().agreed().number();
         if (members.wipedVoters().contains(node)) {
-            return new Open(Reason.UNREACHABLE, hasLostVote(node) + ", and does not answer: start it with --rejoin");
+            return new Open(Reason.UNREACHABLE, hasLostVote(node) + ", and does not answer: start it with --join");
         }
-        String option = table.history().current().isLearner(node) ? "--join" : "--rejoin";
         String address = table.addressOf(node).member();
         return new Open(
                 Reason.UNREACHABLE,
-                node + " is not reachable: was it started with " + option + " and this cluster's name"
+                node + " is not reachable: was it started with --join and this cluster's name"
                         + (address.isEmpty() ? "?" : ", and is " + address + " its address?")
                         + (agreedRelease > 1 ? " It also stops if its release is below " + agreedRelease : ""));
     }
@@ -134,7 +133,7 @@ final class ChangeMessages {
     static Open notReplaced(NodeId node) {
         return new Open(
                 Reason.UNREACHABLE,
-                node + " still runs on the directory that has its vote: start it with an empty one and --rejoin");
+                node + " still runs on the directory that has its vote: start it with an empty one and --join");
     }
 
     static Open alreadyRemoved(NodeId node, long version) {

@@ -345,7 +345,7 @@ public final class EventReporter {
             LOG.warn(
                     "{}: this directory was wiped or replaced: {} reports that this node is not part of founding {}."
                             + " It has lost its promises, so its votes do not count and the others continue without it."
-                            + " Start it with rejoin to follow without a vote, then run `{} replace`",
+                            + " Start it with join to follow without a vote, then run `{} replace`",
                     node,
                     refused.by().node(),
                     refused.founding(),

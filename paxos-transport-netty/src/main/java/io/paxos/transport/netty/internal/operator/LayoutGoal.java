@@ -29,7 +29,7 @@ sealed interface LayoutGoal {
 
         @Override
         public MemberReply progress(LayoutProgress layout) {
-            return layout.ofServing(node, "join");
+            return layout.ofServing(node);
         }
 
         @Override
@@ -64,7 +64,7 @@ sealed interface LayoutGoal {
 
         @Override
         public MemberReply progress(LayoutProgress layout) {
-            return layout.ofServing(node, "rejoin");
+            return layout.ofServing(node);
         }
 
         @Override

@@ -54,15 +54,14 @@ record LayoutProgress(
         return GroupName.describeAll(groups, GROUPS_NAMED_MAX);
     }
 
-    /** @param option the option with which an empty host must start */
-    MemberReply ofServing(NodeId node, String option) {
+    MemberReply ofServing(NodeId node) {
         HostLayout host = report.host(node).orElse(null);
         if (host == null || host.state() == HostLayout.State.DRAINING) {
             return cancelled();
         }
         if (report.unreachable().contains(node)) {
-            return MemberReply.pending(node + " is unreachable; check its address, and start it with --groups and --"
-                    + option + ", or with HostBuilder." + option + "(true)");
+            return MemberReply.pending(node + " is unreachable; check its address, and start it with --groups and"
+                    + " --join, or with HostBuilder.join(true)");
         }
         List<GroupLayout> own = groupsWhere(group -> group.target().contains(node));
         List<GroupLayout> lost =
@@ -74,9 +73,7 @@ record LayoutProgress(
         if (host.state() == HostLayout.State.REPLACING) {
             return obstacleOf(lost)
                     .orElse(MemberReply.pending(node + " gets its votes"
-                            + (lost.isEmpty()
-                                    ? "; on a new disk, it must run with --rejoin"
-                                    : " in " + nameAll(lost))));
+                            + (lost.isEmpty() ? "; on a new disk, it must run with --join" : " in " + nameAll(lost))));
         }
         if (!lost.isEmpty()) {
             return MemberReply.blocked(node + " has lost its vote in " + nameAll(lost) + "; run host replace " + node);
@@ -168,7 +165,7 @@ record LayoutProgress(
                 return Optional.of(ofFailuresOn(node));
             }
             if (group.lostVotes().contains(node)) {
-                return Optional.of(ofServing(node, "rejoin"));
+                return Optional.of(ofServing(node));
             }
         }
         return Optional.empty();

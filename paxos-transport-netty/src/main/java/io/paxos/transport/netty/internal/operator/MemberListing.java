@@ -164,8 +164,8 @@ public record MemberListing(Map<String, String> summary, List<Map<String, String
         for (Map<String, String> member : members) {
             if (LOST.equals(member.get("vote"))) {
                 String node = member.get("node");
-                out.println(node + " has lost its vote, because it runs on a new directory: start it with --rejoin"
-                        + " or rejoin(true), and run `member replace " + node + "`");
+                out.println(node + " has lost its vote, because it runs on a new directory: start it with --join"
+                        + " or join(true), and run `member replace " + node + "`");
             }
         }
         out.flush();

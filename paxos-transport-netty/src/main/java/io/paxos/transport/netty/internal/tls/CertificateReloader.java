@@ -77,11 +77,16 @@ public final class CertificateReloader {
 
     /** Logs the validity and the defects of the current credentials. */
     public void report() {
-        String cas = source.casName() == null ? "" : ", and " + source.casName();
+        String cas = source.casName() == null ? "" : ", and " + source.casName() + " with " + countOfCas();
         LOG.info("{}: {}; loaded {}, valid until {}{}", owner, state, source.certificateName(), current.expiry(), cas);
         defectsOf(current).values().forEach(defect -> LOG.warn("{}: peers may refuse this node: {}", owner, defect));
         warnOfExpiry();
         updateProblems();
+    }
+
+    /** The count shows an operator how far a replacement of the CA has come. */
+    private String countOfCas() {
+        return current.cas().size() == 1 ? "1 CA" : current.cas().size() + " CAs";
     }
 
     /** Reads the files. If they changed and are usable, new connections use them. */

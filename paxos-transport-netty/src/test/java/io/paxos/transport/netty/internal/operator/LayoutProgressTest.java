@@ -71,17 +71,13 @@ class LayoutProgressTest {
         assertEquals(
                 "PENDING n4 is unreachable; check its address, and start it with --groups and --join,"
                         + " or with HostBuilder.join(true)",
-                layout(serving, nodes(1, 2, 3), nodes(1, 2, 4), 4)
-                        .ofServing(N4, "join")
-                        .text());
+                layout(serving, nodes(1, 2, 3), nodes(1, 2, 4), 4).ofServing(N4).text());
         assertEquals(
                 "PENDING group 7 is moving",
-                layout(serving, nodes(1, 2, 3), nodes(1, 2, 4))
-                        .ofServing(N4, "")
-                        .text());
+                layout(serving, nodes(1, 2, 3), nodes(1, 2, 4)).ofServing(N4).text());
         assertEquals(
                 MemberReply.done("n4 votes in 1 of 1 groups"),
-                layout(serving, nodes(1, 2, 4), nodes(1, 2, 4)).ofServing(N4, ""));
+                layout(serving, nodes(1, 2, 4), nodes(1, 2, 4)).ofServing(N4));
     }
 
     private static LayoutProgress withFailuresOnN4(LayoutProgress layout, int count, Integer... lowest) {
@@ -103,7 +99,7 @@ class LayoutProgressTest {
     void aFailedReplicaOnAnotherHostCountsAsNoVote() {
         LayoutProgress listed = layout(HostLayout.State.SERVING, nodes(1, 2, 4), nodes(1, 2, 4));
         LayoutProgress failed = withFailuresOnN4(listed, 1, 7);
-        MemberReply blocked = failed.ofServing(N4, "");
+        MemberReply blocked = failed.ofServing(N4);
         assertEquals(
                 "BLOCKED n4 has failed replicas in groups/7-*", blocked.text().split(";", -1)[0]);
         assertEquals(blocked, failed.ofPinned(7, nodes(1, 2, 4)));
@@ -119,7 +115,7 @@ class LayoutProgressTest {
                         .get("lost_votes"));
 
         LayoutProgress replacing = layout(HostLayout.State.REPLACING, nodes(1, 2, 4), nodes(1, 2, 4));
-        assertEquals(blocked, withFailuresOnN4(replacing, 1, 7).ofServing(N4, ""));
+        assertEquals(blocked, withFailuresOnN4(replacing, 1, 7).ofServing(N4));
         LayoutProgress arriving = layout(HostLayout.State.SERVING, nodes(1, 2, 3), nodes(1, 2, 4));
         assertEquals(Optional.of(blocked), withFailuresOnN4(arriving, 1, 7).waitForService(Set.of(7)));
 
@@ -193,7 +189,7 @@ class LayoutProgressTest {
                 serving.ofLeaving(N4),
                 serving.ofPinned(7, nodes(1, 2, 4)),
                 serving.ofUnpinned(7),
-                draining.ofServing(N4, ""))) {
+                draining.ofServing(N4))) {
             assertEquals(
                     MemberReply.failed("this is not the cluster's goal; another command may have replaced it"), reply);
         }
@@ -212,7 +208,7 @@ class LayoutProgressTest {
                 layout.ofLeaving(left));
         assertEquals(
                 MemberReply.done("n3 votes in 1 of 1 groups. Warning: " + ofN4 + "; check their readers"),
-                layout.ofServing(new NodeId(3), ""));
+                layout.ofServing(new NodeId(3)));
         assertEquals(
                 MemberReply.done("group 7 is pinned to [n1, n2, n3], and n1 leads it. Warning: " + ofN4 + ", " + ofN5
                         + "; check their readers"),

@@ -27,8 +27,8 @@ class MemberListingTest {
                         "NODE  VOTE",
                         "n1    yes",
                         "n2    lost",
-                        "n2 has lost its vote, because it runs on a new directory: start it with --rejoin or"
-                                + " rejoin(true), and run"
+                        "n2 has lost its vote, because it runs on a new directory: start it with --join or"
+                                + " join(true), and run"
                                 + " `member replace n2`"),
                 out.toString().lines().skip(1).toList());
     }
