@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.manual;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -23,9 +27,7 @@ class EmbeddingPageTest {
         String command =
                 MarkdownPage.read("docs/one-log/tutorial.md").codeBlocks("java").get(0);
 
-        SnippetCompiler.compile(
-                List.of(command, machine, """
-                import com.fasterxml.jackson.annotation.*;
+        SnippetCompiler.compile(List.of(command, machine, """
                 import io.paxos.*;
                 import io.paxos.testing.TestCluster;
                 import io.paxos.transport.netty.admin.AdminServer;
@@ -37,13 +39,49 @@ class EmbeddingPageTest {
 
                 final class Embedding {
                     record Order(String item, int count) {}
-                    %s
                     void publish(long token) {}
                     void run(PaxosNode node, ScheduledExecutorService scheduler, Supplier<StateMachine> machines)
                             throws Exception {
                         %s
                     }
                 }
-                """.formatted(kinds, statements)), ShopProject.CLASS_PATH, project);
+                """.formatted(statements)), ShopProject.CLASS_PATH, project);
+    }
+
+    @Test
+    void theMachineWithSeveralKindsOfCommandsPassesTheCheck(@TempDir Path project) throws Exception {
+        String rooms = MarkdownPage.read("docs/one-log/embedding.md")
+                .section("Several kinds of commands")
+                .codeBlocks("java")
+                .get(0);
+        SnippetCompiler.compile(List.of(rooms, """
+                import io.paxos.simulation.StateMachineCheck;
+                import io.paxos.testing.TestCluster;
+                import java.util.List;
+                import java.util.stream.Stream;
+
+                public final class Play {
+                    public static List<Boolean> run() {
+                        StateMachineCheck.of(Rooms::machine, Rooms.CODECS.commands(), random -> random.nextBoolean()
+                                        ? new Rooms.Book("r" + random.nextInt(3), "ann")
+                                        : new Rooms.Cancel("r" + random.nextInt(3)))
+                                .withSeeds(1, 2).withoutOtherJvms().assertGood();
+                        try (var cluster = TestCluster.of(1, Rooms::machine)) {
+                            var log = Rooms.CODECS.on(cluster.leader());
+                            return Stream.<Rooms.Command>of(new Rooms.Book("a", "ann"), new Rooms.Book("a", "bob"),
+                                            new Rooms.Cancel("a"), new Rooms.Cancel("a"))
+                                    .map(command -> log.submit(command).join().done())
+                                    .toList();
+                        }
+                    }
+                }
+                """), ShopProject.CLASS_PATH, project);
+
+        try (var loader = new URLClassLoader(
+                new URL[] {project.toUri().toURL()}, getClass().getClassLoader())) {
+            assertEquals(
+                    List.of(true, false, true, false),
+                    loader.loadClass("Play").getMethod("run").invoke(null));
+        }
     }
 }

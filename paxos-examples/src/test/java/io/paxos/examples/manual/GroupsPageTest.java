@@ -64,7 +64,7 @@ class GroupsPageTest {
             one-log/guarantees   | ReplicatedLog log, byte[] command
             one-log/membership   | PaxosNode node
             one-log/regions      | NodeBuilder builder
-            one-log/security     | PaxosNode node, Accounts accounts, String password
+            one-log/security     | PaxosNode node, Accounts accounts, String password, String peers
             one-log/reads        | ReplicatedLog log, byte[] query
             """)
     void theSnippetsCompile(String page, String parameters, @TempDir Path project) throws IOException {
