@@ -29,7 +29,8 @@ final class Greetings {
 
     /**
      * Returns whether the sender has probably just started, so that its own {@link FoundingWait} has just begun. A
-     * short gap in its greetings does not count, because a bad link could then delay the founding indefinitely.
+     * short gap in its greetings does not count, because a bad link could then delay the founding indefinitely. Longer
+     * gaps, or two directories that take turns, do delay it while they last.
      */
     boolean isNewcomer(MemberId sender, long nowMillis) {
         Greeting last = byNode.get(sender.node());

@@ -59,7 +59,8 @@ public final class ValidationCheck {
             leaveExtremeValues();
         } catch (MachineCallException failure) {
             String finding = "a malformed command can stop nodes: " + failure.getMessage();
-            String advice = "refuse it in StateMachine.validate (check, if typed), or return an error from apply";
+            String advice = "refuse it in StateMachine.validate (check, if typed), or return an error from apply."
+                    + " For a ValueMachine, use withValidation; its exception would only pause the nodes";
             if (requiresValidate || machine.hasValidation()) {
                 throw subject.failure(finding, advice, failure.getCause());
             }

@@ -70,7 +70,12 @@ public final class MembershipReporter {
         } else if (mode.mayJoin() && claimReminderIfDue(nowMillis)) {
             String address = transport.advertisedAddress().orElse("HOST:PORT");
             String option = status.self().isWitness() ? " --witness" : "";
-            advice.info("{}: waits to be added. Run `{} add {} {}` on a member", node, command, self, address + option);
+            advice.info(
+                    "{}: waits to be added. Run `{} add {} {}` on a member, or `replace` after a lost disk",
+                    node,
+                    command,
+                    self,
+                    address + option);
         }
         checkLostVote(status);
         boolean nowRemoved = status.replica().role() == ReplicaStatus.Role.REMOVED;
@@ -86,7 +91,8 @@ public final class MembershipReporter {
 
     void remindOfFounding(List<NodeId> missing) {
         String state = mode.isAutomatic() ? "belongs to no cluster yet" : "the cluster is not founded yet";
-        LOG.info("{}: {}; waiting for {}. {}", node, state, missing, PlanMismatch.adviceWhileFounding(mode));
+        Object awaited = missing.isEmpty() ? "the founding" : missing;
+        LOG.info("{}: {}; waiting for {}. {}", node, state, awaited, PlanMismatch.adviceWhileFounding(mode));
     }
 
     private void remindOfAdmission(ReplicaStatus replica, long nowMillis) {
