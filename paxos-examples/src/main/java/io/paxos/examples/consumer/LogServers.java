@@ -80,7 +80,7 @@ final class LogServers {
     /** The library's messages name Java methods, which an operator cannot call. */
     private static String withOptionNames(Exception failure) {
         return String.valueOf(failure.getMessage())
-                .replace("call logReads(true)", "start it with --log-reads")
+                .replace("call logReads(true)", "start it with --log-reads, or call logReads(true)")
                 .replace("start a new reader with reader()", "start again, and copy into a new file")
                 .replace("call forKey or group", "choose one with --group")
                 .replace("this node needs a login", "this node needs a login; set --user and --password-file")

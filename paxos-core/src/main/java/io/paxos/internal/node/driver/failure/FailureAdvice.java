@@ -46,7 +46,7 @@ public final class FailureAdvice {
         if (!silent.isEmpty()) {
             return situation + "Start " + silent
                     + (open.open.isAutomatic() ? ", and the cluster continues by itself" : " first")
-                    + ". Only if that is impossible, run " + force + PAGE;
+                    + ". Only if that is impossible, or its directory is lost, run " + force + PAGE;
         }
         if (!obstacles.isEmpty()) {
             return situation + "Start a corrected build, or run " + skip + "` once all members have failed" + PAGE;
