@@ -44,14 +44,10 @@
             <root>${project.basedir}/java</root>
             <root>${project.basedir}/../test/java</root>
           </compileSourceRoots>
+          <!-- The compiler finds the shared classes that these use. Others need the library, which is absent here. -->
           <includes>
-            <include>**/groupbench/*.java</include>
+            <include>**/groupbench/Jgroups*.java</include>
           </includes>
-          <excludes>
-            <exclude>**/Paxos*</exclude>
-            <exclude>**/GroupComparison*</exclude>
-            <exclude>**/*Rounds.java</exclude>
-          </excludes>
         </configuration>
       </plugin>
       <plugin>
