@@ -96,6 +96,12 @@ public final class Subdirectories {
             return link != null ? volume.fileStore() : super.fileStore();
         }
 
+        /** With an id, each replica would keep one more file open, and write to it after each slot. */
+        @Override
+        public long cacheId(String name) {
+            return 0;
+        }
+
         @Override
         public StorageFile openInBlocks(String name) throws IOException {
             boolean sharesVolume = link != null;

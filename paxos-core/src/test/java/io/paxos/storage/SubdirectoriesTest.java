@@ -128,4 +128,13 @@ class SubdirectoriesTest {
             assertFalse(new FileStorage(home.resolve("moved")).isLocked("lock"));
         }
     }
+
+    @Test
+    void theFilesOfASubdirectoryHaveNoCacheId(@TempDir Path parent) throws IOException {
+        FileStorage replica = new Subdirectories(parent).get("1", false);
+        replica.lock("lock").close();
+        replica.create("applied").close();
+
+        assertEquals(0, replica.cacheId("applied"));
+    }
 }
