@@ -89,8 +89,7 @@ final class KilledHosts {
     /** Returns the number of keys, and the hash of one RESP array for each: its name, value and rounded lifetime. */
     static String stateAt(int port) throws IOException {
         try (RespSocket redis = new RespSocket(port)) {
-            redis.send("KEYS *");
-            TreeSet<String> keys = redis.value().elements().stream()
+            TreeSet<String> keys = listKeys(redis).stream()
                     .map(RespValue::text)
                     .filter(key -> !KEY_OF_LOAD.matcher(key).matches())
                     .collect(Collectors.toCollection(TreeSet::new));
@@ -106,6 +105,21 @@ final class KilledHosts {
                 }
             }
             return keys.size() + " " + ThirdReleaseData.sha256(arrays.toString());
+        }
+    }
+
+    /** Right after a restore, the host may not know a leader for each group yet. */
+    private static List<RespValue> listKeys(RespSocket redis) throws IOException {
+        long deadlineNanos = System.nanoTime() + KvHosts.TIMEOUT.toNanos();
+        while (true) {
+            redis.send("KEYS *");
+            RespValue reply = redis.value();
+            if (!reply.line().matches("-(CLUSTERDOWN|TRYAGAIN) .*") || System.nanoTime() - deadlineNanos > 0) {
+                assertEquals('*', reply.type(), reply.line());
+                return reply.elements();
+            }
+            System.out.println("KEYS is repeated after " + reply.line());
+            KvCluster.pause(50);
         }
     }
 
