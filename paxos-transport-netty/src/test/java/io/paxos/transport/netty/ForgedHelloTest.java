@@ -19,6 +19,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.message.Frame;
 import io.paxos.message.Message;
 import io.paxos.model.Ballot;
+import io.paxos.model.Batch;
+import io.paxos.model.Command;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.Proposal;
@@ -30,6 +32,7 @@ import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Tag;
@@ -165,7 +168,8 @@ class ForgedHelloTest {
 
     private static byte[] acceptOf(MemberId claimed, TlsCluster cluster) {
         long openSlot = cluster.node(N1).status().knownChosen() + 5;
-        Message message = new Message.Accept(new Proposal(openSlot, forgedBallot(claimed), Value.of(new byte[1])));
+        Value value = new Batch(0, 0, 1, List.of(Command.noOp())).encode(); // A malformed one could stop n1.
+        Message message = new Message.Accept(new Proposal(openSlot, forgedBallot(claimed), value));
         return encoded(new Frame(cluster.node(N1).status().founding(), 0, claimed, HIGH_BOOT, message));
     }
 
