@@ -27,7 +27,7 @@ public final class NodeStartException extends PaxosException {
         return false;
     }
 
-    /** Returns false, because the call has no outcome to wait for. See {@link #needsOperator}. */
+    /** Returns false. Call {@link #needsOperator} to learn whether another start can succeed. */
     @Override
     public boolean isTransient() {
         return false;

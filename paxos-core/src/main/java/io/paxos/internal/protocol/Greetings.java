@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last valid greeting of each planned voter. It names the directory that a founding would give the vote.
+ * The last valid greeting of each planned voter. A founding gives the vote to that greeting's directory.
  *
  * <p>With automatic joins, a greeting expires. Suppose that B greets, and loses its directory long before C first
  * starts. A founding with the old B could never be activated, and an operator would have to delete all directories.

@@ -71,7 +71,7 @@ class CommandsPageTest {
         for (MarkdownPage guide : MarkdownPage.guides()) {
             List<String> lines = new ArrayList<>(MarkdownPage.findAll(
                     "(?m)^ *(?:\\$ )?paxos-kv ([^#\\n]+)", guide.text().replace("\\\n", " ")));
-            for (String span : guide.codeSpans()) {
+            for (String span : guide.codeSpans()) { // The prose often omits paxos-kv, as in "member add".
                 lines.addAll(MarkdownPage.findAll(
                         "^(?:paxos-kv |(?=(?:member|host|group|command|journal|transaction) [a-z]+(?: |$)))(.+)",
                         span));

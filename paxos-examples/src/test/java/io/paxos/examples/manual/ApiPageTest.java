@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -119,8 +117,7 @@ class ApiPageTest {
     @Tag("thorough")
     void backupOfAClusterOnTheExampleTransportHoldsEveryCommand() throws Exception {
         compileExamples();
-        try (var loader = new URLClassLoader(
-                new URL[] {project.toUri().toURL()}, getClass().getClassLoader())) {
+        try (var loader = SnippetCompiler.loaderOf(project)) {
             assertEquals(
                     7,
                     loader.loadClass("Examples")

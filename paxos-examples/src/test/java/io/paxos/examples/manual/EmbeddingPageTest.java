@@ -4,8 +4,6 @@ package io.paxos.examples.manual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -77,8 +75,7 @@ class EmbeddingPageTest {
                 }
                 """), ShopProject.CLASS_PATH, project);
 
-        try (var loader = new URLClassLoader(
-                new URL[] {project.toUri().toURL()}, getClass().getClassLoader())) {
+        try (var loader = SnippetCompiler.loaderOf(project)) {
             assertEquals(
                     List.of(true, false, true, false),
                     loader.loadClass("Play").getMethod("run").invoke(null));

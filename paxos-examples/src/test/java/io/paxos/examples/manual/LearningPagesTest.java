@@ -15,8 +15,6 @@ import io.paxos.model.SessionId;
 import io.paxos.typed.Codec;
 import java.io.IOException;
 import java.lang.reflect.Method;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -51,8 +49,7 @@ class LearningPagesTest {
                         .filter(source -> source.contains("class Seat "))
                         .toList(),
                 project);
-        try (var loader = new URLClassLoader(
-                new URL[] {project.toUri().toURL()}, getClass().getClassLoader())) {
+        try (var loader = SnippetCompiler.loaderOf(project)) {
             var constructor = loader.loadClass("Seat").getDeclaredConstructor();
             constructor.setAccessible(true);
             var seat = (TransactionalStateMachine) constructor.newInstance();

@@ -3,8 +3,6 @@ package io.paxos.examples.manual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -42,8 +40,7 @@ class RetriesPageTest {
                 MarkdownPage.read("docs/one-log/retries.md").codeBlocks("java").get(0);
         SnippetCompiler.compile(List.of(account.replace("public final class", "final class"), PAYER), project);
 
-        try (var loader = new URLClassLoader(
-                new URL[] {project.toUri().toURL()}, getClass().getClassLoader())) {
+        try (var loader = SnippetCompiler.loaderOf(project)) {
             assertEquals(
                     List.of("PAID 70", "PAID 70", "ID_REUSED 70", "DECLINED 70", "PAID 70", "PAID 40"),
                     loader.loadClass("Payer").getMethod("play").invoke(null));

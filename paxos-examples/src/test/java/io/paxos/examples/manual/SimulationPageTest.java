@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.InvocationTargetException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,8 +66,7 @@ class SimulationPageTest {
         sources.add(snippets.get(1));
         sources.add(PROGRAM.formatted(snippets.get(0)));
         SnippetCompiler.compile(sources, project);
-        try (var loader = new URLClassLoader(
-                new URL[] {project.toUri().toURL()}, getClass().getClassLoader())) {
+        try (var loader = SnippetCompiler.loaderOf(project)) {
             loader.loadClass("Checks").getMethod("withModel").invoke(null);
         }
     }

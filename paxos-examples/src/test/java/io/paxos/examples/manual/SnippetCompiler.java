@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,5 +54,10 @@ final class SnippetCompiler {
         var errors = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(String[]::new));
         assertEquals(0, status, () -> errors.toString(StandardCharsets.UTF_8));
+    }
+
+    /** Returns a loader for the classes that were compiled into the directory. */
+    static URLClassLoader loaderOf(Path directory) throws IOException {
+        return new URLClassLoader(new URL[] {directory.toUri().toURL()}, SnippetCompiler.class.getClassLoader());
     }
 }

@@ -3,8 +3,6 @@ package io.paxos.examples.manual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +55,7 @@ class SplittingPageTest {
         sources.add(PROGRAM.formatted(snippets.get(1)));
         SnippetCompiler.compile(sources, project);
 
-        try (var loader = new URLClassLoader(
-                new URL[] {project.toUri().toURL()}, getClass().getClassLoader())) {
+        try (var loader = SnippetCompiler.loaderOf(project)) {
             var run = loader.loadClass("Splits").getMethod("run", boolean.class);
 
             assertEquals(List.of(2, 500L, false, true, 1, 2), run.invoke(null, false));

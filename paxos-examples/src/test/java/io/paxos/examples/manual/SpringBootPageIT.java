@@ -17,8 +17,6 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -170,8 +168,7 @@ class SpringBootPageIT {
     }
 
     private void runTestOfThePage(String method) throws Exception {
-        try (var loader = new URLClassLoader(
-                new URL[] {project.toUri().toURL()}, getClass().getClassLoader())) {
+        try (var loader = SnippetCompiler.loaderOf(project)) {
             Class<?> test = loader.loadClass("shop.StockTest");
             test.getMethod(method).invoke(test.getConstructor().newInstance());
         }

@@ -6,6 +6,6 @@
  * of these events. {@code WalletService} connects both to a host, a leader task and the tenants' logins.
  * {@code Transfers} moves money between two groups in one transaction.
  *
- * <p>The tutorials in {@code docs/one-log} show parts of these classes, and a test keeps their lines equal to those here.
+ * <p>The tutorials in {@code docs/one-log} show parts of these classes. A test keeps both equal.
  */
 package io.paxos.examples.wallet;
