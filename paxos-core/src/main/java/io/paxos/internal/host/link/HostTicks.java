@@ -44,6 +44,7 @@ public final class HostTicks {
         private final boolean isCore;
         private final @Nullable TickGate gate;
         private volatile long scheduledTick = Long.MAX_VALUE;
+        private volatile boolean isCancelled;
 
         private Timer(TimedTask task, boolean isCore) {
             this.task = task;
@@ -58,6 +59,12 @@ public final class HostTicks {
         /** Call this method, on any thread, after the task's tick has changed. */
         public void update() {
             scheduleAfter(1);
+        }
+
+        /** Call this method after the task has ended. Its entry would keep a closed replica's state in the heap. */
+        public void cancel() {
+            isCancelled = true;
+            unschedule(this);
         }
 
         private void scheduleAfter(int ticksMin) {
@@ -212,14 +219,19 @@ public final class HostTicks {
     }
 
     private synchronized void schedule(Timer timer, long due) {
-        if (due < timer.scheduledTick) {
-            Set<Timer> later = timers.get(timer.scheduledTick);
-            if (later != null && later.remove(timer) && later.isEmpty()) {
-                timers.remove(timer.scheduledTick);
-            }
+        if (due < timer.scheduledTick && !timer.isCancelled) {
+            unschedule(timer);
             timer.scheduledTick = due;
             timers.computeIfAbsent(due, absent -> new LinkedHashSet<>()).add(timer);
         }
+    }
+
+    private synchronized void unschedule(Timer timer) {
+        Set<Timer> scheduled = timers.get(timer.scheduledTick);
+        if (scheduled != null && scheduled.remove(timer) && scheduled.isEmpty()) {
+            timers.remove(timer.scheduledTick);
+        }
+        timer.scheduledTick = Long.MAX_VALUE;
     }
 
     private synchronized List<Timer> advance() {

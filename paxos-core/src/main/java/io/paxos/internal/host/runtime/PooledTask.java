@@ -136,6 +136,9 @@ final class PooledTask implements TaskRunner, HostTicks.TimedTask, Runnable {
         } finally {
             runningThread = null;
             hasEnded = true;
+            if (entry != null) {
+                entry.cancel();
+            }
             synchronized (this) {
                 notifyAll();
             }

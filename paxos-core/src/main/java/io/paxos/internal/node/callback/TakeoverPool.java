@@ -288,10 +288,21 @@ final class TakeoverPool implements CallbackQueue {
         @Override
         public void run() {
             CURRENT.set(this);
-            for (Runnable task = takeTask(); task != null; task = takeTask()) {
-                Thread.interrupted(); // A callback must not inherit the interrupt status of the previous one.
-                runTask(task);
+            boolean continues = true;
+            while (continues) {
+                continues = runNextTask();
             }
+        }
+
+        /** Returns false if this worker ends. In a method of its own, a task is unreachable while the worker waits. */
+        private boolean runNextTask() {
+            Runnable task = takeTask();
+            if (task == null) {
+                return false;
+            }
+            Thread.interrupted(); // A callback must not inherit the interrupt status of the previous one.
+            runTask(task);
+            return true;
         }
 
         /** Returns the next task, or null if this worker ends. */

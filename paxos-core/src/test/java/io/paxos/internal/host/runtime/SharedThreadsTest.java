@@ -12,6 +12,7 @@ import io.paxos.internal.node.runtime.SerialTask;
 import io.paxos.internal.node.runtime.StopSignal;
 import io.paxos.internal.node.runtime.TaskRunner;
 import io.paxos.internal.node.work.NodeTicks;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -82,8 +83,12 @@ class SharedThreadsTest {
     }
 
     private TaskRunner start(Task task, boolean mayBlock) {
+        return start(task, mayBlock, stop);
+    }
+
+    private TaskRunner start(Task task, boolean mayBlock, StopSignal signal) {
         TaskRunner runner = threads.runnerFor(
-                "test", mayBlock ? NodeThreads.ThreadRole.APPLY : NodeThreads.ThreadRole.CORE, task, stop);
+                "test", mayBlock ? NodeThreads.ThreadRole.APPLY : NodeThreads.ThreadRole.CORE, task, signal);
         runner.start();
         return runner;
     }
@@ -118,6 +123,30 @@ class SharedThreadsTest {
         stop.close();
         assertTrue(runner.awaitEnd(TimeUnit.SECONDS.toNanos(30)));
         assertEquals(1, task.finishes.get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theTimerKeepsNoReferenceToATaskThatHasEnded(boolean mayBlock) throws InterruptedException {
+        WeakReference<Task> ended = runUntilItsNodeStops(mayBlock);
+
+        eventually("the task is unreachable", () -> {
+            System.gc();
+            return ended.get() == null;
+        });
+    }
+
+    /** The task is next due in an hour. Its gate then opens, as it does when a replica closes. */
+    private WeakReference<Task> runUntilItsNodeStops(boolean mayBlock) throws InterruptedException {
+        Task task = new Task(TimeUnit.HOURS.toNanos(1));
+        StopSignal ownStop = new StopSignal();
+        TaskRunner runner = start(task, mayBlock, ownStop);
+        task.queue.put(() -> {});
+        eventually("the item", () -> task.runs.get() == 1);
+        task.queue.put(ownStop::close);
+        assertTrue(runner.awaitEnd(TimeUnit.SECONDS.toNanos(30)));
+        task.gate.end();
+        return new WeakReference<>(task);
     }
 
     @Test
