@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses stubs, because real groups differ in their releases only for a moment. */
 class ReleaseQueryTest {
+    private static final String QUERY = "f1505852c47e19a3b05d6e82d9f4371c";
+
     @ParameterizedTest
     @ValueSource(ints = {1, 64, 65, 100})
     void groupsReportTheirLowestRelease(int laggingGroup) {
@@ -33,12 +35,20 @@ class ReleaseQueryTest {
 
     @Test
     void theQueryAndItsAnswerKeepTheirFormat() {
-        String query = "f1505852c47e19a3b05d6e82d9f4371c";
         HexFormat hex = HexFormat.of();
 
-        assertEquals(query, hex.formatHex(ReleaseQuery.query()));
-        assertEquals(query + "00000007", hex.formatHex(ReleaseQuery.answerOf(7)));
-        assertEquals(7, ReleaseQuery.releaseIn(hex.parseHex(query + "00000007")));
+        assertEquals(QUERY, hex.formatHex(ReleaseQuery.query()));
+        assertEquals(QUERY + "00000007", hex.formatHex(ReleaseQuery.answerOf(7)));
+        assertEquals(7, ReleaseQuery.releaseIn(hex.parseHex(QUERY + "00000007")));
+    }
+
+    @Test
+    void aDemandAndTheRequestToRepeatItKeepTheirFormat() {
+        HexFormat hex = HexFormat.of();
+
+        assertEquals(QUERY + "00000003", hex.formatHex(ReleaseQuery.demandOf(3)));
+        assertEquals(3, ReleaseQuery.demandIn(hex.parseHex(QUERY + "00000003")));
+        assertEquals(QUERY, hex.formatHex(ReleaseQuery.undecided()));
     }
 
     private static ReplicatedLog logAt(int release) {
