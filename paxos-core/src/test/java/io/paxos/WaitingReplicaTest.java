@@ -78,6 +78,16 @@ class WaitingReplicaTest {
         node.skipCommand(failed.position(), failed.checksum()).join();
     }
 
+    /** After an error of the JVM, a store does not undo the command. So the cluster does not skip it by itself. */
+    private static StateMachine storeThatCannotUndo() {
+        return CommandCounter.SQLITE.create(command -> {
+            if (command.equals("bad")) {
+                throw new InternalError("cannot handle bad");
+            }
+            return false;
+        });
+    }
+
     /** Has no snapshots. */
     private static StateMachine stateless() {
         StateMachine faulty = MEMORY.faulty();
@@ -210,7 +220,7 @@ class WaitingReplicaTest {
     @Test
     @Tag("thorough")
     void aReplicaWithAStoreIsTriedAgainBeforeItWaits() {
-        try (var cluster = oneHost(CommandCounter.SQLITE::faulty)) {
+        try (var cluster = oneHost(WaitingReplicaTest::storeThatCannotUndo)) {
             PaxosHost<?> host = cluster.start(1);
             host.awaitReady(TIMEOUT);
             var result = host.log(1).execute(BAD, TIMEOUT);

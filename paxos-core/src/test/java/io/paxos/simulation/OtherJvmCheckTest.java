@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
+import java.io.File;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +24,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 @Tag("slow")
 class OtherJvmCheckTest {
@@ -127,15 +130,10 @@ class OtherJvmCheckTest {
                     static byte[] text() { return java.util.Map.of("a", 1, "b", 2, "c", 3).toString().getBytes(); }
                 }
                 """);
-        Path library = Path.of(StateMachine.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
+        String libraries = locationOf(StateMachine.class) + File.pathSeparator + locationOf(LoggerFactory.class);
         Path errors = directory.resolve("errors");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process process = new ProcessBuilder(
-                        java, "-XX:TieredStopAtLevel=1", "-cp", library.toString(), source.toString())
+        Process process = new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-cp", libraries, source.toString())
                 .redirectError(errors.toFile())
                 .start();
         try {
@@ -145,6 +143,10 @@ class OtherJvmCheckTest {
         }
 
         assertTrue(Files.readString(errors).contains("AssertionError: " + FINDING), Files.readString(errors));
+    }
+
+    private static Path locationOf(Class<?> type) throws URISyntaxException {
+        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 
     private StateMachineCheck<StateMachine> check(Supplier<StateMachine> machines) {
