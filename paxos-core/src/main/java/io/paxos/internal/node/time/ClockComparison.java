@@ -22,12 +22,13 @@ import java.util.function.BiConsumer;
  */
 public final class ClockComparison {
 
+    /** A reading counts for this long after its request. So a slower round trip confirms no clock. */
+    public static final long READING_AGE_MICROS_MAX = 2_000_000;
+
     private static final long INTERVAL_MILLIS = 1_000;
 
     /** The interval while the first commands wait. */
     private static final long FIRST_INTERVAL_MILLIS = 50;
-
-    private static final long READING_AGE_MICROS_MAX = 2_000_000;
 
     /** A larger change between this machine's two clocks is a jump of one of them. */
     private static final long JUMP_MICROS_MIN = 250_000;

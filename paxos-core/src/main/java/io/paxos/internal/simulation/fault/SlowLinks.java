@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
+import io.paxos.internal.node.time.ClockComparison;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.simulation.client.SimulatedClients;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.internal.simulation.world.WallClocks;
 import io.paxos.model.Batch;
 import io.paxos.model.Command;
 import io.paxos.simulation.FaultClass;
@@ -99,7 +101,7 @@ public final class SlowLinks {
             cluster.conditions().setSharedQueue(change % 2 == 0 ? 1_000 * queueMillis : 0);
         }
         long goalSlot = appliedByLeader() + CONGESTED_SLOTS;
-        boolean restarts = draws.oneIn(2);
+        boolean restarts = draws.oneIn(2) && !holdsCommandsAfterRestart(queueMillis);
         if (restarts) {
             leader.crash(false);
             leader.start();
@@ -114,6 +116,16 @@ public final class SlowLinks {
         // A transfer to a preferred leader may still be due after the earlier faults.
         boolean mayChangeLeader = restarts || cluster.config().has(FaultClass.PREFERRED_LEADERS);
         requireProgress(hasAdvanced, mayChangeLeader ? null : leader, ELECTION_TIMEOUTS_MAX * delayMillis, fault);
+    }
+
+    /** With a declared clock error, a new process proposes nothing until the voters have confirmed its clock. */
+    private boolean holdsCommandsAfterRestart(long queueMillis) {
+        WallClocks clocks = cluster.wallClocks();
+        long roundTripMillis =
+                2 * queueMillis + cluster.driverOptions().timing().heartbeatMillis();
+        return clocks != null
+                && clocks.declaresError()
+                && 1_000 * roundTripMillis >= ClockComparison.READING_AGE_MICROS_MAX;
     }
 
     private long appliedByLeader() {

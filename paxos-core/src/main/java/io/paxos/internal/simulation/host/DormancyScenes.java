@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code ReservationsAreUnused}: no reservation exists next to a running replica. This holds at all times too.
  *   <li>{@code DormantReplicasStayClosed}: a restart of all hosts starts only the first dormant replica of each.
  *   <li>{@code LaggingReplicasWake}: a dormant replica that has missed a slot catches up without a request.
- *   <li>{@code RequestsWakeGroups}: a request at one replica gives its group a leader.
+ *   <li>{@code RequestsWakeGroups}: a caller that repeats its request at one replica gives its group a leader.
  *   <li>{@code DormantTimeCounts}: agreed time then includes the dormant time, and no more. That also holds if one
  *       host has lost its files on dormant replicas, or if all hosts crash between the wake and the election.
  *   <li>{@code DormantLogsGiveWay}: in a shortage, a dormant replica trims its retained log without a request.
@@ -206,11 +206,14 @@ public final class DormancyScenes {
     /** Returns -1 after a violation. */
     private long agreedMillisAfterWake(SimulatedGroup<?, ?, ?> group, List<NodeId> voters) {
         NodeId asked = voters.get(random.nextInt(voters.size()));
-        SimulatedHostProcess process = cluster.host(asked).process();
-        if (process != null) {
-            process.core().requestStart(group.group());
+        boolean hasLeader = false;
+        for (int request = 0; request < SETTLE_TIMEOUTS && !hasLeader; request++) {
+            SimulatedHostProcess process = cluster.host(asked).process();
+            if (process != null) {
+                process.core().requestStart(group.group()); // A host drops a waiting wake whose caller is silent.
+            }
+            hasLeader = cluster.await(1, () -> readyLeaderOf(group) != null);
         }
-        var unused = cluster.await(SETTLE_TIMEOUTS, () -> readyLeaderOf(group) != null);
         SimulatedProcess leader = readyLeaderOf(group);
         cluster.require(leader != null, "RequestsWakeGroups", "group " + group.group() + " has no leader");
         return leader != null ? leader.agreedTimeMillis() : -1;
