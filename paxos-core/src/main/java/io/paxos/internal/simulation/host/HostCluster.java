@@ -176,7 +176,7 @@ public final class HostCluster {
                 agentSettings,
                 config.driverOptions().timing(),
                 drawCrowding(scheduler.independentRandom("crowds"), Math.max(1, first.groups() / 2)),
-                traits.nextInt(4) == 0 ? traits.nextLong(BACKLOG_BYTES_MIN, 8 * BACKLOG_BYTES_MIN) : Long.MAX_VALUE,
+                drawBacklogBytesMax(traits, config),
                 traits.nextInt(1, 3),
                 placementGroup.journalOptions(),
                 SimulatedHostLogWriter.drawOptions(scheduler.independentRandom("host log")),
@@ -204,6 +204,16 @@ public final class HostCluster {
                         usual.waves(),
                         places,
                         usual.wakesMax());
+    }
+
+    /**
+     * Above the limit, a replica drops a page of its catch-up, and asks again after an election timeout. With pages of
+     * two slots, clients that never wait would then outrun it for good. A real limit has space for many large pages.
+     */
+    private static long drawBacklogBytesMax(SplittableRandom random, RunConfig config) {
+        long bytes =
+                random.nextInt(4) == 0 ? random.nextLong(BACKLOG_BYTES_MIN, 8 * BACKLOG_BYTES_MIN) : Long.MAX_VALUE;
+        return config.openLoop && config.driverOptions().limits().pageSlotsMax() <= 2 ? Long.MAX_VALUE : bytes;
     }
 
     /** Sessions expire within a run, and most messages need several chunks in some runs. */
