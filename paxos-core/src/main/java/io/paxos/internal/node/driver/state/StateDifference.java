@@ -20,6 +20,7 @@ public record StateDifference(Subject subject, long slot, NodeId member, boolean
     public static final String FILE_PREFIX = "compared-state-";
 
     /** What differs, the most telling first. */
+    @SuppressWarnings("ImmutableEnumChecker") // Its functions hold no state.
     public enum Subject {
         DIGEST(ComparisonAnswer::digest, "its digest differs from that of "),
         BYTES(ComparisonAnswer::unordered, "its encoded state differs from that of "),
