@@ -20,6 +20,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * One of three hosts in its own process, with a counter in each group. It answers each line of its input, and stops
@@ -31,11 +33,20 @@ final class CounterHost {
     static final int GROUPS = 36;
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+    /** The groups whose state this process has restored or changed. */
+    private static final Set<Integer> LOADED = ConcurrentHashMap.newKeySet();
+
     private static final class Counter implements StateMachine {
+        private final int group;
         private long value;
+
+        Counter(int group) {
+            this.group = group;
+        }
 
         @Override
         public byte[] apply(Entry entry) {
+            LOADED.add(group);
             value++;
             return query(entry.command());
         }
@@ -53,6 +64,7 @@ final class CounterHost {
 
         @Override
         public void restore(DataInput in) throws IOException {
+            LOADED.add(group);
             value = in.readLong();
         }
     }
@@ -62,7 +74,7 @@ final class CounterHost {
     public static void main(String[] arguments) throws Exception {
         PrintStream answers = System.out;
         System.setOut(System.err); // A full pipe would block the threads that log.
-        HostBuilder<Counter> builder = PaxosHost.builder(group -> new Counter())
+        HostBuilder<Counter> builder = PaxosHost.builder(Counter::new)
                 .cluster("counters")
                 .node(arguments[1])
                 .hosts("n1", "n2", "n3")
@@ -102,6 +114,7 @@ final class CounterHost {
                                 .join()
                                 .value())
                         .getLong();
+            case "loaded" -> LOADED.size();
             case "dormant" ->
                 host.metrics().all().stream()
                         .filter(metric -> metric.name().equals("paxos.groups.dormant"))

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -125,8 +126,8 @@ class DormantHostsIT {
             hosts.killAll();
             assertArrayEquals(rows, Files.readAllBytes(table));
 
-            hosts.startStopped(CLASS_PATH);
-            assertEquals(List.of(0L, 0L, 0L), hosts.askAll("dormant"));
+            hosts.startStopped(CLASS_PATH, "600000"); // With this setting, a start skips the rows of a valid table.
+            assertEquals(Collections.nCopies(3, (long) GROUPS), hosts.askAll("loaded"));
             assertCounters(hosts);
             writeOnce(hosts, IntStream.rangeClosed(1, GROUPS));
             assertCounters(hosts);

@@ -139,6 +139,9 @@ final class LoopDisk implements AutoCloseable {
         if (isMounted) {
             Tools.must("umount", mounted.toString());
             isMounted = false;
+            // The mount namespace of another test may have copied the mount. Only the loss of its directory ends that.
+            Tools.must("rmdir", mounted.toString());
+            Tools.must("mkdir", mounted.toString());
         }
         if (backing != null) {
             KvCluster.await(
