@@ -11,15 +11,16 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Reserves free ports for tests, across all test JVMs of this user.
  *
- * <p>A port stays reserved until the JVM ends, so a killed server finds it free when it restarts. The range lies below
- * the ports of the benchmark and of outgoing connections.
+ * <p>A port stays reserved for hundreds of further calls, so a killed server finds it free when it restarts. The range
+ * lies below the ports of the benchmark and of outgoing connections.
  */
 public final class Ports {
     private static final int FIRST = 10_000;
@@ -30,14 +31,18 @@ public final class Ports {
      */
     private static final int STEP = 7;
 
+    /** A JVM then releases its oldest port, so that a long run does not use up the range. */
+    private static final int RESERVED_MAX = COUNT / 4;
+
     /** A lock on byte n of this empty file reserves port n. */
     private static final FileChannel LOCK_FILE = openLockFile();
 
-    private static final Map<Integer, FileLock> RESERVED = new HashMap<>();
+    private static final Map<Integer, FileLock> RESERVED = new LinkedHashMap<>();
 
     private Ports() {}
 
     public static synchronized int free() {
+        releaseOldest();
         int start = ThreadLocalRandom.current().nextInt(COUNT);
         for (int i = 0; i < COUNT; i++) {
             int port = FIRST + STEP * ((start + i) % COUNT);
@@ -46,6 +51,18 @@ public final class Ports {
             }
         }
         throw new IllegalStateException("no free port between " + FIRST + " and " + (FIRST + STEP * COUNT));
+    }
+
+    private static void releaseOldest() {
+        Iterator<FileLock> oldest = RESERVED.values().iterator();
+        while (RESERVED.size() >= RESERVED_MAX) {
+            try {
+                oldest.next().release();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            oldest.remove();
+        }
     }
 
     /** Fixed ports that one test uses, until it closes them. */
