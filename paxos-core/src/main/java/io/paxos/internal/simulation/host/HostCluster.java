@@ -208,7 +208,7 @@ public final class HostCluster {
 
     /**
      * Above the limit, a replica drops a page of its catch-up, and asks again after an election timeout. With pages of
-     * two slots, clients that never wait would then outrun it for good. A real limit has space for many large pages.
+     * two slots, clients that never wait would then outrun it. A real limit has space for many large pages.
      */
     private static long drawBacklogBytesMax(SplittableRandom random, RunConfig config) {
         long bytes =
