@@ -126,7 +126,8 @@ class DormantHostsIT {
             hosts.killAll();
             assertArrayEquals(rows, Files.readAllBytes(table));
 
-            hosts.startStopped(CLASS_PATH, "600000"); // With this setting, a start skips the rows of a valid table.
+            // With an explicit dormantAfter, a host that trusted the stale table would not load its dormant replicas.
+            hosts.startStopped(CLASS_PATH, "600000");
             assertEquals(Collections.nCopies(3, (long) GROUPS), hosts.askAll("loaded"));
             assertCounters(hosts);
             writeOnce(hosts, IntStream.rangeClosed(1, GROUPS));

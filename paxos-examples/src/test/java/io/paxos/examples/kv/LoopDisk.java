@@ -139,7 +139,7 @@ final class LoopDisk implements AutoCloseable {
         if (isMounted) {
             Tools.must("umount", mounted.toString());
             isMounted = false;
-            // The mount namespace of another test may have copied the mount. Only the loss of its directory ends that.
+            // Another test's mount namespace may have a copy of the mount. Deleting the mount point removes it too.
             Tools.must("rmdir", mounted.toString());
             Tools.must("mkdir", mounted.toString());
         }

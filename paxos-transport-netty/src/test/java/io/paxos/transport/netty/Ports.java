@@ -31,7 +31,7 @@ public final class Ports {
      */
     private static final int STEP = 7;
 
-    /** A JVM then releases its oldest port, so that a long run does not use up the range. */
+    /** At this number, a JVM releases its oldest port, so that a long run does not use up the range. */
     private static final int RESERVED_MAX = COUNT / 4;
 
     /** A lock on byte n of this empty file reserves port n. */

@@ -294,7 +294,7 @@ final class TakeoverPool implements CallbackQueue {
             }
         }
 
-        /** Returns false if this worker ends. In a method of its own, a task is unreachable while the worker waits. */
+        /** Returns false if this worker ends. A variable in the caller's loop would keep the last task in the heap. */
         private boolean runNextTask() {
             Runnable task = takeTask();
             if (task == null) {

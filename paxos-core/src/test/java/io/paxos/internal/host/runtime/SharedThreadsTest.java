@@ -136,7 +136,7 @@ class SharedThreadsTest {
         });
     }
 
-    /** The task is next due in an hour. Its gate then opens, as it does when a replica closes. */
+    /** Stops a task that is next due in an hour. Then ends its gate, as a replica does when it closes. */
     private WeakReference<Task> runUntilItsNodeStops(boolean mayBlock) throws InterruptedException {
         Task task = new Task(TimeUnit.HOURS.toNanos(1));
         StopSignal ownStop = new StopSignal();
