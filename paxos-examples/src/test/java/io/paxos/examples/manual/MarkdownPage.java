@@ -37,7 +37,7 @@ public record MarkdownPage(Path file, String text) {
 
     /** Returns the code within the prose, without its backticks. */
     public List<String> codeSpans() {
-        return findAll("`([^`]+)`", text.replaceAll("(?ms)^ *```.*?^ *```$", ""));
+        return findAll("`([^`]+)`", prose());
     }
 
     static String contentOf(Path file) {
@@ -111,7 +111,8 @@ public record MarkdownPage(Path file, String text) {
         return anchors;
     }
 
-    private String prose() {
+    /** Returns the text without its blocks of code. */
+    String prose() {
         return text.replaceAll("(?ms)^ *```.*?^ *```$", "");
     }
 }
