@@ -50,8 +50,20 @@ final class Guest {
         try (var file = new RandomAccessFile(diskFile.toFile(), "rw")) {
             file.setLength(VolatileDisk.BYTES);
         }
-        Tools.must("mkfs." + filesystem, "-q", diskFile.toString());
+        format();
         ip("tuntap add tap" + number + " mode tap", "link set tap" + number + " master guests up");
+    }
+
+    /**
+     * A cut can tear a commit block of ext4's journal. Its checksum is then wrong, and older kernels refuse to mount
+     * the file system. Without checksums, only the first sector of that block counts.
+     */
+    private void format() {
+        if (filesystem.equals("ext4")) {
+            Tools.must("mkfs.ext4", "-q", "-O", "^metadata_csum", diskFile.toString());
+        } else {
+            Tools.must("mkfs." + filesystem, "-q", diskFile.toString());
+        }
     }
 
     /** Creates the bridge that connects all guests with the caller. */

@@ -5,6 +5,7 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -31,6 +32,7 @@ final class VolatileDisk {
     private static final int REPLY_MAGIC = 0x67446698;
     private static final int READ = 0;
     private static final int WRITE = 1;
+    private static final int DISCONNECT = 2;
     private static final int FLUSH = 3;
 
     private final RandomAccessFile file;
@@ -128,6 +130,7 @@ final class VolatileDisk {
                 flush();
                 flushes = completed + 1;
             }
+            case DISCONNECT -> throw new EOFException("the machine has ended");
             default -> throw new IllegalStateException("the disk does not support requests of type " + type);
         }
         out.writeInt(REPLY_MAGIC);
