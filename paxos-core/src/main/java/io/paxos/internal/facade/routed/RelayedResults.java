@@ -78,7 +78,7 @@ final class RelayedResults implements AnswerLimit {
 
     /** Returns whether the host must refuse new calls. */
     boolean lacksSpace() {
-        return waiting.isStalled() || waiting.isOverdrawn();
+        return waiting.mustRefuse();
     }
 
     void close() {

@@ -71,7 +71,7 @@ public final class HeapBudget {
      * </pre>
      *
      * <p>Results of commands in the log keep arriving at a full account. Their owner drops them once it is
-     * {@linkplain #isOverdrawn overdrawn}.
+     * {@linkplain #isOverdrawn overdrawn}, and then {@linkplain #mustRefuse refuses} new calls until it has space.
      */
     public final class Account {
 
@@ -81,6 +81,9 @@ public final class HeapBudget {
         private final AtomicLong waitedNanos = new AtomicLong();
 
         private volatile boolean isStalled;
+
+        /** Whether the owner has dropped a result since the account last had space. */
+        private volatile boolean hasDropped;
 
         // Written with this object's monitor.
         private volatile long heldBytes;
@@ -120,8 +123,9 @@ public final class HeapBudget {
                     ownExcessBytes += excess;
                     excessBytes.addAndGet(excess);
                 }
-                if (isStalled && !isFull()) {
+                if ((isStalled || hasDropped) && !isFull()) {
                     isStalled = false;
+                    hasDropped = false;
                 }
                 if (heldBytes <= reservedBytes && waitedNanos.get() > 0) {
                     waitedNanos.set(0);
@@ -156,19 +160,26 @@ public final class HeapBudget {
             return releaseAfter(callback, bytes);
         }
 
-        /** Returns whether the owner must drop a result of this size. */
+        /** Returns whether the owner must drop a result of this size, and remembers a drop. */
         public boolean mustDrop(long bytes) {
-            return bytes > CALL_BYTES && isOverdrawn();
+            if (bytes <= CALL_BYTES || !isOverdrawn()) {
+                return false;
+            }
+            hasDropped = true;
+            return true;
+        }
+
+        /**
+         * Returns whether the owner must refuse new calls. A result in another owner's queue can overdraw the account
+         * just while it arrives. So a drop counts too, or the owner would accept every call and drop every result.
+         */
+        public boolean mustRefuse() {
+            return ((isStalled || hasDropped) && isFull()) || isOverdrawn();
         }
 
         public boolean isFull() {
             long bytes = heldBytes;
             return bytes > reservedBytes && bytes > FREE_BYTES_FACTOR * (bytesMax - usedBytes.get());
-        }
-
-        /** Returns whether the account has stayed full during a wait, and still is. */
-        public boolean isStalled() {
-            return isStalled && isFull();
         }
 
         /** Returns whether the account is full, and the process exceeds the budget by a third. */

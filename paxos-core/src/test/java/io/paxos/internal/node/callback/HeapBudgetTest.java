@@ -86,13 +86,30 @@ class HeapBudgetTest {
     }
 
     @Test
+    void aDroppedResultRefusesNewCallsUntilTheAccountHasSpace() {
+        account.add(1_300_000);
+        assertFalse(account.mustRefuse());
+
+        HeapBudget.Account sender = budget.open();
+        sender.add(100_000);
+        assertTrue(account.mustDrop(100_000));
+        sender.release(100_000);
+        assertFalse(account.isOverdrawn());
+        assertTrue(account.mustRefuse());
+
+        account.release(1_000_000);
+        account.add(1_000_000);
+        assertFalse(account.mustRefuse());
+    }
+
+    @Test
     void aWaitWithoutReliefStallsTheAccountUntilItHasSpace() {
         account.add(900_000);
         account.awaitSpace();
-        assertTrue(account.isStalled());
+        assertTrue(account.mustRefuse());
 
         account.release(500_000);
         account.add(500_000);
-        assertFalse(account.isStalled());
+        assertFalse(account.mustRefuse());
     }
 }

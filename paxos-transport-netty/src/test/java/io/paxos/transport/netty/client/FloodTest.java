@@ -126,6 +126,7 @@ final class FloodTest {
                 floodWithCommands(log, () -> false);
                 floodWithAnswers(log);
                 floodWithBlockedCallbacks(log);
+                trickleWithBlockedCallbacks(log);
             }
             cluster.isolate(host);
             floodWithQueries(host.log(host.group(1).isPresent() ? 2 : 1), "backlogBytesMax");
@@ -190,6 +191,15 @@ final class FloodTest {
         new Thread(() -> submitUntilRefused(log, refusal)).start();
         floodWithCommands(log, () -> !refusal.isDone());
         assertTrue(refusal.get().matches("OVERLOADED results .*-Xmx.*"), refusal.get());
+        assertServes(log);
+    }
+
+    /** Without a burst, only the result in flight takes the process over its budget, and only for a moment. */
+    private static void trickleWithBlockedCallbacks(ReplicatedLog log) throws Exception {
+        CompletableFuture<String> refusal = new CompletableFuture<>();
+        new Thread(() -> submitUntilRefused(log, refusal)).start();
+        String detail = refusal.get(20, TimeUnit.SECONDS);
+        assertTrue(detail.matches("OVERLOADED results .*-Xmx.*"), detail);
         assertServes(log);
     }
 

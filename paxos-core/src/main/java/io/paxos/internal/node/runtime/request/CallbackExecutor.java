@@ -89,7 +89,7 @@ public final class CallbackExecutor {
 
     /** Returns whether the undelivered results are too large, and slowing down the state machine has not helped. */
     public boolean lacksSpace() {
-        return results.isStalled() || results.isOverdrawn();
+        return results.mustRefuse();
     }
 
     /** Returns whether callbacks block, so that the node refuses every new command. */
