@@ -187,7 +187,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
 
     /** Queues the outcome for the executor. A command in the log stays applied, even if its result does not fit. */
     private void complete(CommandOutcome outcome, Consumer<CommandOutcome> completion) {
-        CommandOutcome kept = results.waiting.mustDrop(outcome.resultBytes()) ? outcome.withoutResult() : outcome;
+        CommandOutcome kept = results.waiting.tryKeep(outcome.resultBytes()) ? outcome : outcome.withoutResult();
         completions.add(results.holdDuring(() -> completion.accept(kept), kept.resultBytes()));
     }
 
@@ -357,9 +357,9 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
     private void completeCall(RelayCall.Result result, Consumer<RelayCall.@Nullable Result> completion) {
         int bytes = result instanceof RelayCall.Answered answered ? answered.answer().length : 0;
         completions.add(
-                results.waiting.mustDrop(bytes)
-                        ? () -> completion.accept(null)
-                        : results.holdDuring(() -> completion.accept(result), bytes));
+                results.waiting.tryKeep(bytes)
+                        ? results.holdDuring(() -> completion.accept(result), bytes)
+                        : () -> completion.accept(null));
     }
 
     private void releaseCall(Destination to, byte[] request) {

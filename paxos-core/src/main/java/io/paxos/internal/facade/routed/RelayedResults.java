@@ -39,8 +39,8 @@ final class RelayedResults implements AnswerLimit {
     }
 
     @Override
-    public boolean mustDrop(long bytes) {
-        return served.mustDrop(bytes);
+    public boolean tryKeep(long bytes) {
+        return served.tryKeep(bytes);
     }
 
     /** Slows the replica down if the receivers fall behind. */

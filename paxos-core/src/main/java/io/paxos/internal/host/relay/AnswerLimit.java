@@ -5,9 +5,9 @@ package io.paxos.internal.host.relay;
 public interface AnswerLimit {
     AnswerLimit NONE = new AnswerLimit() {};
 
-    /** Returns whether a result or answer of this size must be dropped. */
-    default boolean mustDrop(long bytes) {
-        return false;
+    /** Returns whether a result or answer of this size fits. If not, the caller must drop it. */
+    default boolean tryKeep(long bytes) {
+        return true;
     }
 
     /** Follows the passing of this many bytes to the relay. It may wait briefly. */

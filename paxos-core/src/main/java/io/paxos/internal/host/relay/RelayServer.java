@@ -114,11 +114,11 @@ final class RelayServer {
         var reply = new RelayTarget.Reply() {
             @Override
             public void answer(byte[] answer) {
-                if (replica.answerLimit().mustDrop(answer.length)) {
-                    unavailable("too many of its answers are in flight for its heap (-Xmx)");
-                } else {
+                if (replica.answerLimit().tryKeep(answer.length)) {
                     ports.execute(() -> endCall(new Answer(id, answer)));
                     replica.answerLimit().onPassed(answer.length);
+                } else {
+                    unavailable("too many of its answers are in flight for its heap (-Xmx)");
                 }
             }
 

@@ -201,7 +201,7 @@ final class ServedLink {
         }
 
         private SessionResult withinLimit(SessionResult result) {
-            return replica.answerLimit().mustDrop(result.result().length) ? result.withoutBytes() : result;
+            return replica.answerLimit().tryKeep(result.result().length) ? result : result.withoutBytes();
         }
 
         private void send(List<SessionResult> results, long bytes) {

@@ -160,13 +160,13 @@ public final class HeapBudget {
             return releaseAfter(callback, bytes);
         }
 
-        /** Returns whether the owner must drop a result of this size, and remembers a drop. */
-        public boolean mustDrop(long bytes) {
+        /** Returns whether a result of this size fits. If not, the owner must drop it, and the account records that. */
+        public boolean tryKeep(long bytes) {
             if (bytes <= CALL_BYTES || !isOverdrawn()) {
-                return false;
+                return true;
             }
             hasDropped = true;
-            return true;
+            return false;
         }
 
         /**

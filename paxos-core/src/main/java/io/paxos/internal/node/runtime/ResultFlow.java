@@ -48,6 +48,6 @@ record ResultFlow(HeapBudget.Account account, CoreInbox inbox) implements OwnRes
     /** Without its bytes, a result still shows that the command was applied. */
     @Override
     public SessionResult admit(SessionResult result) {
-        return account.mustDrop(result.result().length) ? result.withoutBytes() : result;
+        return account.tryKeep(result.result().length) ? result : result.withoutBytes();
     }
 }

@@ -38,7 +38,7 @@ class HeapBudgetTest {
 
     @Test
     void oneCallAboveTheBudgetFits() {
-        assertFalse(account.mustDrop(5_000_000));
+        assertTrue(account.tryKeep(5_000_000));
         assertTrue(account.tryAdd(5_000_000));
         assertFalse(account.tryAdd(1));
     }
@@ -64,11 +64,11 @@ class HeapBudgetTest {
     @Test
     void onlyLargeResultsAreDroppedAndOnlyWellAboveTheBudget() {
         account.add(1_300_000);
-        assertFalse(account.mustDrop(1_000));
+        assertTrue(account.tryKeep(1_000));
         account.add(100_000);
-        assertTrue(account.mustDrop(1_000));
-        assertFalse(account.mustDrop(HeapBudget.CALL_BYTES));
-        assertFalse(budget.open().mustDrop(1_000), "another owner has not caused the excess");
+        assertFalse(account.tryKeep(1_000));
+        assertTrue(account.tryKeep(HeapBudget.CALL_BYTES));
+        assertTrue(budget.open().tryKeep(1_000), "another owner has not caused the excess");
     }
 
     @Test
@@ -92,7 +92,7 @@ class HeapBudgetTest {
 
         HeapBudget.Account sender = budget.open();
         sender.add(100_000);
-        assertTrue(account.mustDrop(100_000));
+        assertFalse(account.tryKeep(100_000));
         sender.release(100_000);
         assertFalse(account.isOverdrawn());
         assertTrue(account.mustRefuse());

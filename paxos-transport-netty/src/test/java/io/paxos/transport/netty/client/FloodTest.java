@@ -187,20 +187,26 @@ final class FloodTest {
     }
 
     private static void floodWithBlockedCallbacks(ReplicatedLog log) throws Exception {
-        CompletableFuture<String> refusal = new CompletableFuture<>();
-        new Thread(() -> submitUntilRefused(log, refusal)).start();
+        CompletableFuture<String> refusal = startBlockingCallbacks(log);
         floodWithCommands(log, () -> !refusal.isDone());
-        assertTrue(refusal.get().matches("OVERLOADED results .*-Xmx.*"), refusal.get());
-        assertServes(log);
+        assertRefusesAndRecovers(log, refusal.get());
     }
 
     /** Without a burst, only the result in flight takes the process over its budget, and only for a moment. */
     private static void trickleWithBlockedCallbacks(ReplicatedLog log) throws Exception {
+        assertRefusesAndRecovers(log, startBlockingCallbacks(log).get(20, TimeUnit.SECONDS));
+    }
+
+    private static void assertRefusesAndRecovers(ReplicatedLog log, String refusal) throws InterruptedException {
+        assertTrue(refusal.matches("OVERLOADED results .*-Xmx.*"), refusal);
+        assertServes(log);
+    }
+
+    /** Submits commands whose callbacks block until the log refuses one. Returns that refusal. */
+    private static CompletableFuture<String> startBlockingCallbacks(ReplicatedLog log) {
         CompletableFuture<String> refusal = new CompletableFuture<>();
         new Thread(() -> submitUntilRefused(log, refusal)).start();
-        String detail = refusal.get(20, TimeUnit.SECONDS);
-        assertTrue(detail.matches("OVERLOADED results .*-Xmx.*"), detail);
-        assertServes(log);
+        return refusal;
     }
 
     private static void submitUntilRefused(ReplicatedLog log, CompletableFuture<String> refusal) {

@@ -142,11 +142,11 @@ public final class OpenReads {
 
         /** Like {@link #answered}, for an answer that does not come from {@link #read}. */
         void answerIfItFits(long bytes) {
-            if (callbacks.results().mustDrop(bytes)) {
-                failed(NO_SPACE_FOR_ANSWER);
-            } else {
+            if (callbacks.results().tryKeep(bytes)) {
                 countAnswer(bytes);
                 answered(0, 0);
+            } else {
+                failed(NO_SPACE_FOR_ANSWER);
             }
         }
 

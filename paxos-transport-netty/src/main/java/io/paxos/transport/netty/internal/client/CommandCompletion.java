@@ -35,7 +35,7 @@ public final class CommandCompletion implements Consumer<CommandOutcome>, Runnab
 
     @Override
     public void accept(CommandOutcome result) {
-        CommandOutcome kept = completer.mustDrop(result.resultBytes()) ? result.withoutResult() : result;
+        CommandOutcome kept = completer.tryKeep(result.resultBytes()) ? result : result.withoutResult();
         outcome = counter.apply(PublicOutcomes.of(kept, null));
         limiter.releaseCommand(bytes);
         completer.add(this, kept.resultBytes());

@@ -40,9 +40,9 @@ public final class FutureCompleter {
         add(results.holdDuring(completion, resultBytes));
     }
 
-    /** Returns whether a result of this size must be dropped, because earlier ones fill their part of the heap. */
-    boolean mustDrop(long resultBytes) {
-        return results.mustDrop(resultBytes);
+    /** Returns false if a result of this size must be dropped, because earlier ones fill their part of the heap. */
+    boolean tryKeep(long resultBytes) {
+        return results.tryKeep(resultBytes);
     }
 
     /** Counts a query until its future completes. Returns false if it does not fit. */

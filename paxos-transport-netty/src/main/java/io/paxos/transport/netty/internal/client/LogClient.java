@@ -353,10 +353,10 @@ public final class LogClient implements RemoteReads.Port {
         ReadAnswer last = answer.equals(PendingRead.UNANSWERED) ? timeoutAnswer(read.level) : answer;
         if (read.transaction() != null) {
             read.withAnswer(last).run();
-        } else if (completer.mustDrop(last.bytes().length)) {
-            completer.add(read.withAnswer(PendingRead.NO_SPACE));
-        } else {
+        } else if (completer.tryKeep(last.bytes().length)) {
             completer.add(read.withAnswer(last), last.bytes().length);
+        } else {
+            completer.add(read.withAnswer(PendingRead.NO_SPACE));
         }
     }
 
