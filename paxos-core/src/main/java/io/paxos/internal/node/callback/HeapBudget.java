@@ -82,8 +82,8 @@ public final class HeapBudget {
 
         private volatile boolean isStalled;
 
-        /** Whether the owner has dropped a result since the account last had space. */
-        private volatile boolean hasDropped;
+        /** The bytes that the last dropped result took while it arrived. 0 once the account has had space for them. */
+        private volatile long droppedBytes;
 
         // Written with this object's monitor.
         private volatile long heldBytes;
@@ -123,9 +123,11 @@ public final class HeapBudget {
                     ownExcessBytes += excess;
                     excessBytes.addAndGet(excess);
                 }
-                if ((isStalled || hasDropped) && !isFull()) {
+                if (isStalled && !isFull()) {
                     isStalled = false;
-                    hasDropped = false;
+                }
+                if (droppedBytes > 0 && !lacksSpaceAfterDrop()) {
+                    droppedBytes = 0;
                 }
                 if (heldBytes <= reservedBytes && waitedNanos.get() > 0) {
                     waitedNanos.set(0);
@@ -165,21 +167,33 @@ public final class HeapBudget {
             if (bytes <= CALL_BYTES || !isOverdrawn()) {
                 return true;
             }
-            hasDropped = true;
+            // A sender counts a result twice. The bound lets the refusal end while one callback is still stuck.
+            droppedBytes = Math.min(2 * bytes, bytesMax / 2);
             return false;
         }
 
         /**
-         * Returns whether the owner must refuse new calls. A result in another owner's queue can overdraw the account
-         * just while it arrives. So a drop counts too, or the owner would accept every call and drop every result.
+         * Returns whether the owner must refuse new calls. A result in another owner's queue can fill and overdraw the
+         * account just while it arrives. So after a drop, the account needs space for such a result too. Otherwise the
+         * owner would accept every call and drop every result.
          */
         public boolean mustRefuse() {
-            return ((isStalled || hasDropped) && isFull()) || isOverdrawn();
+            return (isStalled && isFull()) || lacksSpaceAfterDrop() || isOverdrawn();
+        }
+
+        private boolean lacksSpaceAfterDrop() {
+            long bytes = droppedBytes;
+            return bytes > 0 && isFullWith(bytes);
         }
 
         public boolean isFull() {
+            return isFullWith(0);
+        }
+
+        /** Returns whether the account would be full if other owners held this many more bytes. */
+        private boolean isFullWith(long otherBytes) {
             long bytes = heldBytes;
-            return bytes > reservedBytes && bytes > FREE_BYTES_FACTOR * (bytesMax - usedBytes.get());
+            return bytes > reservedBytes && bytes > FREE_BYTES_FACTOR * (bytesMax - usedBytes.get() - otherBytes);
         }
 
         /** Returns whether the account is full, and the process exceeds the budget by a third. */

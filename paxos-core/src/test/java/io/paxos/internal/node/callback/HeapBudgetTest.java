@@ -90,16 +90,54 @@ class HeapBudgetTest {
         account.add(1_300_000);
         assertFalse(account.mustRefuse());
 
-        HeapBudget.Account sender = budget.open();
-        sender.add(100_000);
-        assertFalse(account.tryKeep(100_000));
-        sender.release(100_000);
+        dropResultInFlight(100_000);
         assertFalse(account.isOverdrawn());
         assertTrue(account.mustRefuse());
 
         account.release(1_000_000);
         account.add(1_000_000);
         assertFalse(account.mustRefuse());
+    }
+
+    @Test
+    void anOverdrawnAccountRefusesBeforeItDropsAResult() {
+        account.add(1_400_000);
+        assertTrue(account.mustRefuse());
+    }
+
+    @Test
+    void anAccountThatIsFullOnlyWhileAResultArrivesRefusesUntilAnotherOwnerRecovers() {
+        HeapBudget.Account blocked = budget.open();
+        blocked.add(1_300_000);
+        account.add(170_000);
+
+        dropResultInFlight(100_000);
+        assertFalse(account.isFull());
+        assertTrue(account.mustRefuse());
+
+        blocked.release(1_300_000);
+        assertFalse(account.mustRefuse());
+    }
+
+    @Test
+    void oneStuckCallbackDoesNotProlongTheRefusalAfterAHugeResult() {
+        HeapBudget.Account blocked = budget.open();
+        blocked.add(1_300_000);
+        account.add(170_000);
+
+        dropResultInFlight(900_000);
+        assertTrue(account.mustRefuse());
+
+        blocked.release(1_300_000);
+        assertFalse(account.mustRefuse());
+    }
+
+    /** The sender's account holds the result only while it arrives. */
+    private void dropResultInFlight(long bytes) {
+        HeapBudget.Account sender = budget.open();
+        sender.add(bytes);
+        assertFalse(account.tryKeep(bytes));
+        sender.release(bytes);
     }
 
     @Test

@@ -59,7 +59,7 @@ public final class FutureCompleter {
 
     /** Returns whether the undelivered results are too large for further requests. */
     boolean lacksSpace() {
-        return results.isFull();
+        return results.isFull() || results.mustRefuse();
     }
 
     public void flush() {
