@@ -82,13 +82,13 @@ public final class HeapBudget {
 
         private volatile boolean isStalled;
 
-        /** The bytes that the last dropped result took while it arrived. 0 once the account has had space for them. */
-        private volatile long droppedBytes;
-
         // Written with this object's monitor.
         private volatile long heldBytes;
         private long ownExcessBytes;
         private boolean isClosed;
+
+        /** The bytes that dropped results took while they arrived. 0 once the owner has released enough. */
+        private volatile long droppedBytes;
 
         private Account(long reservedBytes) {
             this.reservedBytes = reservedBytes;
@@ -126,7 +126,7 @@ public final class HeapBudget {
                 if (isStalled && !isFull()) {
                     isStalled = false;
                 }
-                if (droppedBytes > 0 && !lacksSpaceAfterDrop()) {
+                if (droppedBytes > 0 && bytes < 0 && !isFull()) {
                     droppedBytes = 0;
                 }
                 if (heldBytes <= reservedBytes && waitedNanos.get() > 0) {
@@ -167,15 +167,19 @@ public final class HeapBudget {
             if (bytes <= CALL_BYTES || !isOverdrawn()) {
                 return true;
             }
-            // A sender counts a result twice. The bound lets the refusal end while one callback is still stuck.
-            droppedBytes = Math.min(2 * bytes, bytesMax / 2);
+            recordDrop(bytes);
             return false;
+        }
+
+        /** A sender counts a result twice. The bound lets the refusal end while one callback is still stuck. */
+        private synchronized void recordDrop(long bytes) {
+            droppedBytes = Math.min(droppedBytes + 2 * bytes, bytesMax / 2);
         }
 
         /**
          * Returns whether the owner must refuse new calls. A result in another owner's queue can fill and overdraw the
-         * account just while it arrives. So after a drop, the account needs space for such a result too. Otherwise the
-         * owner would accept every call and drop every result.
+         * account just while it arrives. So until its callbacks return, it needs space for its dropped results too.
+         * Otherwise the owner would accept every call and drop every result.
          */
         public boolean mustRefuse() {
             return (isStalled && isFull()) || lacksSpaceAfterDrop() || isOverdrawn();

@@ -132,6 +132,30 @@ class HeapBudgetTest {
         assertFalse(account.mustRefuse());
     }
 
+    @Test
+    void smallResultsThatArriveTogetherCountTogether() {
+        budget.open().add(1_300_000);
+        account.add(130_000);
+
+        HeapBudget.Account sender = budget.open();
+        sender.add(160_000);
+        for (int result = 0; result < 8; result++) {
+            assertFalse(account.tryKeep(10_000));
+        }
+        sender.release(160_000);
+        assertTrue(account.mustRefuse());
+    }
+
+    @Test
+    void callbacksThatReturnEndTheRefusalWhileAnotherOwnerStaysBlocked() {
+        budget.open().add(1_300_000);
+        account.add(170_000);
+        dropResultInFlight(150_000);
+
+        account.release(165_000);
+        assertFalse(account.mustRefuse());
+    }
+
     /** The sender's account holds the result only while it arrives. */
     private void dropResultInFlight(long bytes) {
         HeapBudget.Account sender = budget.open();
