@@ -87,8 +87,11 @@ public final class HeapBudget {
         private long ownExcessBytes;
         private boolean isClosed;
 
-        /** The bytes that dropped results took while they arrived. 0 once the owner has released enough. */
+        /** The bytes that dropped results took while they arrived, less what the owner has freed since. */
         private volatile long droppedBytes;
+
+        /** The least that the account has held since its last drop. */
+        private long leastHeldBytes;
 
         private Account(long reservedBytes) {
             this.reservedBytes = reservedBytes;
@@ -126,8 +129,8 @@ public final class HeapBudget {
                 if (isStalled && !isFull()) {
                     isStalled = false;
                 }
-                if (droppedBytes > 0 && bytes < 0 && !isFull()) {
-                    droppedBytes = 0;
+                if (droppedBytes > 0) {
+                    reduceDroppedBytes();
                 }
                 if (heldBytes <= reservedBytes && waitedNanos.get() > 0) {
                     waitedNanos.set(0);
@@ -174,6 +177,14 @@ public final class HeapBudget {
         /** A sender counts a result twice. The bound lets the refusal end while one callback is still stuck. */
         private synchronized void recordDrop(long bytes) {
             droppedBytes = Math.min(droppedBytes + 2 * bytes, bytesMax / 2);
+            leastHeldBytes = heldBytes;
+        }
+
+        /** Only a smaller backlog counts. A later result that comes and goes has freed nothing. */
+        private synchronized void reduceDroppedBytes() {
+            long freedBytes = Math.max(0, leastHeldBytes - heldBytes);
+            leastHeldBytes -= freedBytes;
+            droppedBytes = lacksSpaceAfterDrop() ? Math.max(0, droppedBytes - freedBytes) : 0;
         }
 
         /**

@@ -156,6 +156,41 @@ class HeapBudgetTest {
         assertFalse(account.mustRefuse());
     }
 
+    @Test
+    void laterResultsWhoseCallbacksReturnDoNotEndTheRefusal() {
+        budget.open().add(1_300_000);
+        account.add(170_000);
+        dropResultInFlight(100_000);
+
+        for (int result = 0; result < 1_000; result++) {
+            account.holdDuring(() -> {}, 400).run();
+            assertTrue(account.mustRefuse(), "after result " + result);
+        }
+    }
+
+    @Test
+    void oneSmallCallbackThatReturnsDoesNotEndTheRefusal() {
+        budget.open().add(1_300_000);
+        account.add(170_000);
+        dropResultInFlight(100_000);
+
+        account.release(400);
+        assertTrue(account.mustRefuse());
+    }
+
+    @Test
+    void anAccountThatHasHadSpaceForgetsItsDrops() {
+        HeapBudget.Account blocked = budget.open();
+        blocked.add(1_300_000);
+        account.add(170_000);
+        dropResultInFlight(250_000);
+        blocked.release(1_300_000);
+
+        account.add(1_000);
+        blocked.add(300_000);
+        assertFalse(account.mustRefuse());
+    }
+
     /** The sender's account holds the result only while it arrives. */
     private void dropResultInFlight(long bytes) {
         HeapBudget.Account sender = budget.open();
