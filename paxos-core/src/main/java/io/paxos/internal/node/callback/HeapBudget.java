@@ -87,7 +87,7 @@ public final class HeapBudget {
         private long ownExcessBytes;
         private boolean isClosed;
 
-        /** The bytes that dropped results took while they arrived, less what the owner has freed since. */
+        /** The bytes that dropped results took while they arrived. They shrink as callbacks return. */
         private volatile long droppedBytes;
 
         /** The least that the account has held since its last drop. */
@@ -180,11 +180,14 @@ public final class HeapBudget {
             leastHeldBytes = heldBytes;
         }
 
-        /** Only a smaller backlog counts. A later result that comes and goes has freed nothing. */
+        /** The drops shrink in proportion to the backlog. A later result that comes and goes has freed nothing. */
         private synchronized void reduceDroppedBytes() {
-            long freedBytes = Math.max(0, leastHeldBytes - heldBytes);
-            leastHeldBytes -= freedBytes;
-            droppedBytes = lacksSpaceAfterDrop() ? Math.max(0, droppedBytes - freedBytes) : 0;
+            if (!lacksSpaceAfterDrop()) {
+                droppedBytes = 0;
+            } else if (heldBytes < leastHeldBytes) {
+                droppedBytes = (long) (droppedBytes * ((double) heldBytes / leastHeldBytes));
+                leastHeldBytes = heldBytes;
+            }
         }
 
         /**

@@ -179,6 +179,29 @@ class HeapBudgetTest {
     }
 
     @Test
+    void resultsJustBeforeADropWhoseCallbacksReturnDoNotEndTheRefusal() {
+        budget.open().add(1_300_000);
+        account.add(170_000 + 16_000);
+        dropResultInFlight(15_000);
+
+        account.release(8_000);
+        account.release(8_000);
+        assertTrue(account.mustRefuse());
+    }
+
+    @Test
+    void oneSlowCallbackDoesNotProlongTheRefusalAfterManyDrops() {
+        budget.open().add(1_300_000);
+        account.add(170_000);
+        for (int result = 0; result < 5; result++) {
+            dropResultInFlight(50_000);
+        }
+
+        account.release(165_000);
+        assertFalse(account.mustRefuse());
+    }
+
+    @Test
     void anAccountThatHasHadSpaceForgetsItsDrops() {
         HeapBudget.Account blocked = budget.open();
         blocked.add(1_300_000);
@@ -191,12 +214,12 @@ class HeapBudgetTest {
         assertFalse(account.mustRefuse());
     }
 
-    /** The sender's account holds the result only while it arrives. */
+    /** The sender's account counts the result twice, and only while it arrives. */
     private void dropResultInFlight(long bytes) {
         HeapBudget.Account sender = budget.open();
-        sender.add(bytes);
+        sender.add(2 * bytes);
         assertFalse(account.tryKeep(bytes));
-        sender.release(bytes);
+        sender.release(2 * bytes);
     }
 
     @Test
