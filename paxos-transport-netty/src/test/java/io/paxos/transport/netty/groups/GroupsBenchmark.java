@@ -91,6 +91,8 @@ public final class GroupsBenchmark {
                 CountingLoad load = new CountingLoad(client, settings.groups(), 4, 0);
                 RoundTable table = new RoundTable();
                 double before = measureRate(load, table, "hosts=3");
+                long pauseBeforeMillis = load.takeLongestGapMillis();
+                long answersBefore = load.answers();
                 long startNanos = System.nanoTime();
                 for (int added = 4; added <= 6; added++) {
                     hosts.start(added);
@@ -98,11 +100,16 @@ public final class GroupsBenchmark {
                 }
                 awaitMoves(hosts);
                 double seconds = (System.nanoTime() - startNanos) / 1e9;
+                double meanwhile = (load.answers() - answersBefore) / seconds;
+                long pauseMillis = load.takeLongestGapMillis();
                 double after = measureRate(load, table, "hosts=6");
                 load.stopAndVerify();
                 print(
                         "from 3 to 6 hosts in %.0f s, without a failed write: %.2f times the throughput",
                         seconds, after / before);
+                print(
+                        "meanwhile: %.2f times the throughput, and a group's longest pause was %d ms (before: %d ms)",
+                        meanwhile / before, pauseMillis, pauseBeforeMillis);
             }
         }
     }
