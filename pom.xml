@@ -5,7 +5,7 @@
 
   <groupId>io.paxos</groupId>
   <artifactId>paxos-parent</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Paxos</name>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.paxos</groupId>
     <artifactId>paxos-parent</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>paxos-transport-netty</artifactId>

@@ -8,7 +8,7 @@ public final class LibraryVersion {
      * The version in {@code pom.xml}; a test compares the two. A manifest cannot supply it, because an application that
      * merges its jars replaces the manifest with its own.
      */
-    public static final String TEXT = "0.6.0";
+    public static final String TEXT = "0.7.0-SNAPSHOT";
 
     private LibraryVersion() {}
 }
