@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.build;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.paxos.model.Internal;
 import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -17,7 +16,6 @@ import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -28,42 +26,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares the public and protected signatures of a module's exported packages with those of each release.
+ * Compares a module's API with its list in {@code src/test/resources/api.txt}, so that a review sees each change.
  *
- * <p>Each signature is one line of the form {@code TYPE: DECLARATION}. Additions are compatible, with two
- * exceptions: an abstract method in a released type that users can implement, and a component of a released record.
+ * <p>The API consists of the public and protected signatures of the exported packages, without those that are marked
+ * {@link Internal}. Each signature is one line of the form {@code TYPE: DECLARATION}.
  */
 public final class ExportedApi {
 
     private static final Path SOURCES = Path.of("src", "main", "java");
-    private static final Path LISTS = Path.of("src", "test", "resources", "api");
+    private static final Path LIST = Path.of("src", "test", "resources", "api.txt");
     private static final Pattern EXPORT = Pattern.compile("(?m)^\\s*exports\\s+([\\w.]+)\\s*;");
-    private static final String ABSTRACT_METHOD = ": abstract ";
 
     private ExportedApi() {}
 
-    /**
-     * Checks the module in the working directory. {@code -Dapi.record=COMMIT} records its API as that of a new
-     * {@link Release}.
-     *
-     * @param selected the API of those exported packages whose other public types are internal
-     */
-    public static void assertCompatibleWithRelease(Class<?>... selected) throws IOException, ClassNotFoundException {
-        Set<String> current = signaturesOfModule(List.of(selected));
-        String newRelease = System.getProperty("api.record");
-        if (newRelease != null) {
-            Path list = LISTS.resolve(newRelease + ".txt");
-            Files.writeString(list, String.join("\n", current) + "\n", StandardOpenOption.CREATE_NEW);
-            fail(list + " was written. Add the commit to Release, and run again without -Dapi.record");
+    /** Checks the module in the working directory. With {@code -Dapi.rewrite}, it first rewrites the list. */
+    public static void assertListed() throws IOException, ClassNotFoundException {
+        Set<String> current = signaturesOfModule();
+        if (System.getProperty("api.rewrite") != null) {
+            Files.writeString(LIST, String.join("\n", current) + "\n");
         }
-        List<String> problems = new ArrayList<>();
-        for (Release release : Release.values()) {
-            Path list = LISTS.resolve(release.commit() + ".txt");
-            List<String> released = Files.readAllLines(list);
-            assertFalse(released.isEmpty(), list + " is empty");
-            incompatibilities(released, current).forEach(problem -> problems.add(release.commit() + ": " + problem));
-        }
-        assertTrue(problems.isEmpty(), () -> "these changes break a released API:\n" + String.join("\n", problems));
+        List<String> differences = differences(Files.readAllLines(LIST), current);
+        assertTrue(
+                differences.isEmpty(),
+                () -> "The API differs from " + LIST + ". If you intend that, run this test with -Dapi.rewrite:\n"
+                        + String.join("\n", differences));
     }
 
     /** Returns the public types of an exported package that are neither marked as internal nor deprecated. */
@@ -86,39 +72,31 @@ public final class ExportedApi {
         return types;
     }
 
-    static List<String> incompatibilities(Collection<String> released, Set<String> current) {
-        Set<String> releasedTypes = released.stream().map(ExportedApi::typeOf).collect(Collectors.toSet());
-        Stream<String> removed =
-                released.stream().filter(line -> !current.contains(line)).map(line -> "removed or changed: " + line);
-        Stream<String> added = current.stream()
-                .filter(line -> line.contains(ABSTRACT_METHOD) && releasedTypes.contains(typeOf(line)))
-                .filter(line -> !released.contains(line))
-                .map(line -> "needs a default implementation: " + line);
-        return Stream.concat(removed, added).toList();
+    /** Returns the removed lines with a minus, and then the added lines with a plus. */
+    static List<String> differences(Collection<String> listed, Set<String> current) {
+        Set<String> known = Set.copyOf(listed);
+        return Stream.concat(
+                        listed.stream().filter(line -> !current.contains(line)).map(line -> "- " + line),
+                        current.stream().filter(line -> !known.contains(line)).map(line -> "+ " + line))
+                .toList();
     }
 
-    private static String typeOf(String line) {
-        return line.substring(0, line.indexOf(':'));
-    }
-
-    private static Set<String> signaturesOfModule(List<Class<?>> selected) throws IOException, ClassNotFoundException {
+    private static Set<String> signaturesOfModule() throws IOException, ClassNotFoundException {
         List<String> packages = EXPORT.matcher(Files.readString(SOURCES.resolve("module-info.java")))
                 .results()
                 .map(export -> export.group(1))
-                .filter(name -> selected.stream().map(Class::getPackageName).noneMatch(name::equals))
                 .toList();
         Set<String> lines = new TreeSet<>();
-        selected.forEach(type -> lines.addAll(signatures(type)));
         for (String exported : packages) {
             typesOf(exported).forEach(type -> lines.addAll(signatures(type)));
         }
         return lines;
     }
 
-    /** Returns the lines of a type and its nested types, or none if users cannot see the type. */
+    /** Returns the lines of a type and its nested types, or none if the type is not API. */
     static Set<String> signatures(Class<?> type) {
         Set<String> lines = new TreeSet<>();
-        if (isVisible(type.getModifiers())) {
+        if (isVisible(type.getModifiers()) && !type.isAnnotationPresent(Internal.class)) {
             declarations(type).forEach(each -> lines.add(type.getName() + ": " + each.replace("java.lang.", "")));
             Stream.of(type.getDeclaredClasses()).forEach(nested -> lines.addAll(signatures(nested)));
         }
@@ -129,7 +107,6 @@ public final class ExportedApi {
         List<String> lines = new ArrayList<>();
         lines.add((kind(type) + " " + typeParameters(type.getTypeParameters())).strip());
         if (!type.isInterface() && !type.isEnum() && !type.isRecord()) {
-            // Listing all ancestors allows a new class between a type and its released superclass.
             for (Class<?> each = type; each.getSuperclass() != Object.class; each = each.getSuperclass()) {
                 lines.add("extends " + each.getGenericSuperclass().getTypeName());
             }
@@ -179,9 +156,10 @@ public final class ExportedApi {
                         .contains(signature(method, method.getName()));
     }
 
-    private static <M extends Member> List<M> visible(M[] declared, M[] inherited) {
+    private static <M extends Member & AnnotatedElement> List<M> visible(M[] declared, M[] inherited) {
         return Stream.concat(Stream.of(declared), Stream.of(inherited))
                 .filter(member -> isVisible(member.getModifiers()) && !member.isSynthetic())
+                .filter(member -> !member.isAnnotationPresent(Internal.class))
                 .toList();
     }
 

@@ -11,6 +11,7 @@ import io.paxos.journal.JournalException;
 import io.paxos.journal.JournalInspection;
 import io.paxos.model.Decline;
 import io.paxos.model.GroupMessage;
+import io.paxos.model.Internal;
 import io.paxos.snapshot.SnapshotInspection;
 import io.paxos.transaction.Transaction;
 import io.paxos.transaction.TransactionOutcome;
@@ -21,6 +22,7 @@ import io.paxos.typed.TypedTransactionOutcome;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -35,9 +37,13 @@ class ExportedApiTest {
 
         default void refresh() {}
 
-        interface AddedType {
-            void run();
-        }
+        @Internal
+        default void reset() {}
+
+        interface AddedType {}
+
+        @Internal
+        interface InternalType {}
     }
 
     public interface WithAbstractMethod {
@@ -66,9 +72,8 @@ class ExportedApiTest {
     }
 
     @Test
-    void theReleasedApiIsIntact() throws Exception {
-        ExportedApi.assertCompatibleWithRelease(
-                JournalInspection.class, JournalDamage.class, JournalException.class, SnapshotInspection.class);
+    void theListHasTheApi() throws Exception {
+        ExportedApi.assertListed();
     }
 
     @Test
@@ -95,41 +100,47 @@ class ExportedApiTest {
     }
 
     @Test
-    void defaultMethodsAndNewTypesAreCompatible() {
-        assertEquals(List.of(), problemsOf(WithAdditions.class));
+    void additionsAreReportedUnlessTheyAreInternal() {
+        assertEquals(
+                List.of("+ T$AddedType: interface", "+ T: void refresh()"),
+                differences(Original.class, WithAdditions.class));
     }
 
     @Test
     void aNewAbstractMethodIsReportedEvenIfItIsInherited() {
         assertEquals(
-                List.of("needs a default implementation: T: abstract void refresh() throws java.io.IOException"),
-                problemsOf(WithAbstractMethod.class));
+                List.of("+ T: abstract void refresh() throws java.io.IOException"),
+                differences(Original.class, WithAbstractMethod.class));
         assertEquals(
-                List.of("needs a default implementation: T: abstract void run()"),
-                problemsOf(WithInheritedMethod.class));
+                List.of("+ T: abstract void run()", "+ T: implements Runnable"),
+                differences(Original.class, WithInheritedMethod.class));
     }
 
     @Test
     void aChangedSignatureIsReported() {
         assertEquals(
-                List.of("removed or changed: T: abstract java.util.List<String> names()"),
-                problemsOf(WithChangedResult.class));
+                List.of("- T: abstract java.util.List<String> names()", "+ T: java.util.List<Integer> names()"),
+                differences(Original.class, WithChangedResult.class));
     }
 
     @Test
     void aNewComponentOfARecordIsReportedAlthoughTheOldConstructorRemains() {
         assertEquals(
-                List.of("removed or changed: T: components (int x)"),
-                ExportedApi.incompatibilities(renamed(Point.class), renamed(WithComponent.class)));
+                List.of(
+                        "- T: components (int x)",
+                        "+ T: components (int x, int y)",
+                        "+ T: int y()",
+                        "+ T: new(int, int)"),
+                differences(Point.class, WithComponent.class));
     }
 
-    private static List<String> problemsOf(Class<?> successor) {
-        return ExportedApi.incompatibilities(renamed(Original.class), renamed(successor));
+    private static List<String> differences(Class<?> type, Class<?> successor) {
+        return ExportedApi.differences(renamed(type), renamed(successor));
     }
 
     private static Set<String> renamed(Class<?> type) {
         return ExportedApi.signatures(type).stream()
                 .map(line -> line.replace(type.getName(), "T"))
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class ExportedApiTest {
 
     @Test
-    void theReleasedApiIsIntact() throws Exception {
-        ExportedApi.assertCompatibleWithRelease();
+    void theListHasTheApi() throws Exception {
+        ExportedApi.assertListed();
     }
 }
