@@ -113,6 +113,7 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
     private boolean isSealed;
     private boolean isRefused;
     private boolean hasSqlError;
+    private boolean needsReplay;
 
     /** Returns an empty list for a command that is applied at this agreed release. */
     public static EmittedEvents at(int agreedRelease) {
@@ -212,6 +213,22 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
         if (limit != null) {
             limit.undoneBy = machine;
         }
+    }
+
+    /**
+     * Replaces {@link #markUndone} if the command may have left changes. The cluster skips it in the same way, but this
+     * replica then rebuilds its state by a replay. Replicas may differ in which of the two methods they call. So a
+     * {@link LimitException} ends the command as after {@code markUndone}, without a replay.
+     */
+    public static void markUndoByReplay(List<byte[]> eventsOfEntry, Object machine, Throwable thrown) {
+        markUndone(eventsOfEntry, machine, thrown);
+        if (eventsOfEntry instanceof EmittedEvents emitted) {
+            emitted.needsReplay = true;
+        }
+    }
+
+    public boolean needsReplay() {
+        return needsReplay;
     }
 
     /** Returns false if only an inner state machine has undone its changes, because the outer one may have more. */

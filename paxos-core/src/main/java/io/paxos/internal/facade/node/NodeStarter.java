@@ -15,7 +15,6 @@ import io.paxos.internal.group.exchange.ExchangeLimits;
 import io.paxos.internal.host.HostPlatform;
 import io.paxos.internal.host.runtime.RelayThread;
 import io.paxos.internal.node.apply.NodeAddress;
-import io.paxos.internal.node.failure.FailureFile;
 import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.node.failure.SkipPermit;
 import io.paxos.internal.node.runtime.NodeComponents;
@@ -110,15 +109,9 @@ public final class NodeStarter {
         });
     }
 
-    /** By default, only a start that follows a failure waits at a command that needs a rebuild. */
     private static boolean mayRebuild(FailurePolicy policy, Storage directory) {
         try {
-            if (SkipPermit.existsIn(directory)) {
-                return true;
-            }
-            return policy == FailurePolicy.WAIT_AFTER_RESTART
-                    ? FailureFile.readFailureFrom(directory) != null
-                    : policy != FailurePolicy.STOP;
+            return policy != FailurePolicy.STOP || SkipPermit.existsIn(directory);
         } catch (IOException damaged) {
             return false; // The start fails with this cause when it reads the file again.
         }

@@ -25,7 +25,7 @@ public final class ApplyFailedException extends RuntimeException {
     }
 
     public ApplyFailedException(FailedCall call, Throwable thrown) {
-        this(call, Cause.THROWN, thrown);
+        this(call, Cause.of(thrown), thrown);
     }
 
     ApplyFailedException(FailedCall call, Cause cause, Throwable thrown) {

@@ -169,16 +169,21 @@ public final class CurrentSlot {
             endCommand(position, emitted);
             throw ended;
         } catch (Throwable thrown) {
-            // Only the applier of ordinary commands can continue in the middle of a slot.
-            boolean isUndone = kind == FailedCall.Kind.COMMAND && application.hasUndone(emitted, thrown);
             throw new ApplyFailedException(
-                    FailedCall.of(position, 0, kind, List.of(command), thrown),
-                    isUndone ? OpenFailure.Cause.UNDONE : OpenFailure.Cause.THROWN,
-                    thrown);
+                    FailedCall.of(position, 0, kind, List.of(command), thrown), causeOf(thrown, kind, emitted), thrown);
         }
         endCommand(position, emitted);
         chain.addResult(result);
         return result;
+    }
+
+    private OpenFailure.Cause causeOf(Throwable thrown, FailedCall.Kind kind, EmittedEvents emitted) {
+        boolean isUndone = application.hasUndone(emitted, thrown);
+        if (isUndone && emitted.needsReplay()) {
+            return OpenFailure.Cause.REPLAYABLE;
+        }
+        // Only the applier of ordinary commands can continue in the middle of a slot.
+        return isUndone && kind == FailedCall.Kind.COMMAND ? OpenFailure.Cause.UNDONE : OpenFailure.Cause.of(thrown);
     }
 
     /** Returns the position that follows this many others. Does not assign it. */

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.failure;
 
+import io.paxos.internal.base.LossyValueException;
 import io.paxos.message.Skip;
 import io.paxos.model.Position;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call in which the state machine has thrown, or which the replica must not make.
@@ -14,6 +17,9 @@ import java.util.List;
  *     Empty if the call was not made
  */
 public record FailedCall(Skip skip, Kind kind, List<byte[]> commands, String exceptionType) {
+
+    /** Bounds a search, because causes can form a cycle. */
+    private static final int CAUSES_MAX = 16;
 
     /** What the state machine was asked to do. The order is part of the format. */
     public enum Kind {
@@ -43,7 +49,8 @@ public record FailedCall(Skip skip, Kind kind, List<byte[]> commands, String exc
 
     /** Describes the call that the position and the {@link Skip#check} name. */
     public static FailedCall of(Position position, int check, Kind kind, List<byte[]> commands, Throwable thrown) {
-        String text = thrown.toString();
+        // The sender needs the name of a refused field, which a wrapping exception may omit.
+        String text = Objects.requireNonNullElse(lossIn(thrown), thrown).toString();
         // The text can quote the command, and reaches logs and terminals. A cut can also split a surrogate pair.
         String reason = text.substring(0, Math.min(text.length(), Skip.REASON_CHARS_MAX))
                 .replaceAll("[\\p{Cc}\\p{Cs}]", " ");
@@ -52,5 +59,17 @@ public record FailedCall(Skip skip, Kind kind, List<byte[]> commands, String exc
                 kind,
                 commands,
                 thrown.getClass().getName());
+    }
+
+    /** Returns the refusal of a value that is or has caused the exception, or null. */
+    static @Nullable LossyValueException lossIn(Throwable thrown) {
+        Throwable cause = thrown;
+        for (int i = 0; i < CAUSES_MAX && cause instanceof Exception; i++) {
+            if (cause instanceof LossyValueException loss) {
+                return loss;
+            }
+            cause = cause.getCause();
+        }
+        return null;
     }
 }

@@ -3,7 +3,8 @@ package io.paxos.internal.node.failure;
 
 /**
  * What a replica does when its state machine throws. The first three have a namesake in the API. The other two are the
- * defaults. With both, a command that the state machine has undone is skipped automatically.
+ * defaults. With both, a command that the state machine has undone is skipped automatically, and so is one that
+ * is {@link OpenFailure.Cause#REPLAYABLE}.
  */
 public enum FailurePolicy {
     STOP,
@@ -21,7 +22,7 @@ public enum FailurePolicy {
     public boolean isAutomatic(OpenFailure.Cause cause) {
         return switch (cause) {
             case THROWN -> this == SKIP;
-            case UNDONE -> this != STOP && this != WAIT;
+            case UNDONE, REPLAYABLE -> this != STOP && this != WAIT;
             case ENDED, PROMISED -> false;
         };
     }

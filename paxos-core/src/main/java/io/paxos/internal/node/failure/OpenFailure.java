@@ -19,18 +19,25 @@ public record OpenFailure(
         THROWN,
         /** The state machine has thrown, and has undone the command. */
         UNDONE,
+        /** Like {@link #THROWN}, but the failure is known to be the command's fault. A replay undoes the command. */
+        REPLAYABLE,
         /** The replica has not made the call, because earlier processes have ended in it. */
         ENDED,
         /** The replica has not made the call, because it has promised that while it lagged. */
         PROMISED;
 
+        /** Returns the cause for a call that has thrown, and may have kept a part of its changes. */
+        public static Cause of(Throwable thrown) {
+            return FailedCall.lossIn(thrown) == null ? THROWN : REPLAYABLE;
+        }
+
         /** Returns whether the state is still that before the call, so that the replica needs no rebuild. */
         public boolean keepsState() {
-            return this != THROWN;
+            return this == UNDONE || !wasCalled();
         }
 
         public boolean wasCalled() {
-            return this == THROWN || this == UNDONE;
+            return this != ENDED && this != PROMISED;
         }
     }
 }

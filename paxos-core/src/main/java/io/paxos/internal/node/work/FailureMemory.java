@@ -152,12 +152,12 @@ final class FailureMemory implements CallGuard {
     }
 
     private boolean waitsAt(ApplyFailedException exception, Skip call) {
-        boolean keepsState = exception.failureCause().keepsState();
+        boolean needsNoStop = exception.failureCause() != Cause.THROWN;
         return switch (policy) {
             case STOP -> false;
             case WAIT, SKIP -> true;
-            case WAIT_UNLESS_TEMPORARY -> !lacksMemory(exception) && (keepsState || !isOnDisk || isExpected(call));
-            case WAIT_AFTER_RESTART -> keepsState || isExpected(call);
+            case WAIT_UNLESS_TEMPORARY -> !lacksMemory(exception) && (needsNoStop || !isOnDisk || isExpected(call));
+            case WAIT_AFTER_RESTART -> needsNoStop || isExpected(call);
         };
     }
 
