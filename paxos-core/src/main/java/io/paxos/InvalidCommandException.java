@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.base.admission.RefusalCause;
 import io.paxos.internal.base.admission.RefusalTexts;
 
 /**
@@ -26,14 +27,17 @@ public final class InvalidCommandException extends PaxosException {
         return false;
     }
 
-    /** Returns the release of the state machine that the cluster still lacks, or 0 if the command is invalid. */
+    /** Returns the release of the state machine that the cluster still lacks, or 0 for any other cause. */
     public int missingRelease() {
         return RefusalTexts.releaseIn(getMessage());
     }
 
-    /** Returns true only if a release is missing. The same command then succeeds after the upgrade. */
+    /**
+     * Returns true only if a release is missing, or if the node would ignore a field of a JSON command. The same
+     * command can then succeed after an upgrade.
+     */
     @Override
     public boolean isTransient() {
-        return missingRelease() > 0;
+        return missingRelease() > 0 || RefusalTexts.causeOf(getMessage()) == RefusalCause.UNKNOWN_FIELD;
     }
 }

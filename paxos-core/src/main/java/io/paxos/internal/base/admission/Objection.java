@@ -12,12 +12,24 @@ public record Objection(Cause cause, String reason) {
         /** An upgrade or a repair must come first. A caller gets the refusal, and a message waits. */
         BLOCKED,
 
+        /**
+         * The state machine would ignore a field. A caller gets the refusal, also for any part of a transaction. A
+         * message waits for an upgrade, because its sender has committed, and a refusal could lose it.
+         */
+        UNKNOWN_FIELD,
+
         /** A member will soon report its release. The command waits, or is sent again. */
         UNDECIDED
     }
 
     public static Objection invalid(String reason) {
         return new Objection(Cause.INVALID, reason);
+    }
+
+    /** @param detail names the field */
+    public static Objection unknownField(String detail) {
+        String rest = detail + "; upgrade the nodes, or omit the field";
+        return new Objection(Cause.UNKNOWN_FIELD, RefusalTexts.textOf(RefusalCause.UNKNOWN_FIELD, rest));
     }
 
     /** Returns the objection to a command for which these members may be too old. */
@@ -45,6 +57,11 @@ public record Objection(Cause cause, String reason) {
 
     public boolean isInvalid() {
         return cause == Cause.INVALID;
+    }
+
+    /** Returns whether a part with this objection ends its transaction, instead of waiting. */
+    public boolean refusesPart() {
+        return cause == Cause.INVALID || cause == Cause.UNKNOWN_FIELD;
     }
 
     public boolean isUndecided() {

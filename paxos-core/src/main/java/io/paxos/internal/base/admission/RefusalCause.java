@@ -6,6 +6,9 @@ public enum RefusalCause {
     /** The cluster lacks the release of the state machine that the command needs. */
     MISSING_RELEASE,
 
+    /** The node's code would ignore a field of the command. Newer code may know that field. */
+    UNKNOWN_FIELD,
+
     /** A transaction has locked one of the command's keys. */
     KEY_LOCKED,
 

@@ -86,6 +86,7 @@ public final class RefusalTexts {
     private static String phraseOf(RefusalCause cause) {
         return switch (cause) {
             case MISSING_RELEASE -> NEEDS_RELEASE;
+            case UNKNOWN_FIELD -> "the state machine does not know a field of the command: ";
             case KEY_LOCKED -> Decline.LOCKED.describe();
             case WITNESS_FULL -> "a witness is full, because a full voter is down";
             case NODE_REMOVED -> "this node was removed from the cluster";

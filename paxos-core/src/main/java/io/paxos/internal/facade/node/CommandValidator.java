@@ -5,6 +5,8 @@ import static io.paxos.internal.facade.ApiAccess.api;
 
 import io.paxos.InvalidCommandException;
 import io.paxos.StateMachine;
+import io.paxos.internal.base.Causes;
+import io.paxos.internal.base.IgnoredFieldException;
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.health.CallTimer;
 import io.paxos.internal.base.health.MonitoredTask;
@@ -101,15 +103,19 @@ public record CommandValidator(StateMachine machine, MachineKeys keys, NodeRunti
             return checkRelease(command);
         } catch (Throwable thrown) {
             // Catch Error too, because a malformed command can cause a StackOverflowError or an OutOfMemoryError.
-            String reason = thrown.toString();
-            if (reason.length() > REASON_CHARS_MAX) {
-                reason = reason.substring(0, REASON_CHARS_MAX) + "...";
-            }
-            String text = "the state machine refused the command: " + reason.replaceAll("\\p{Cc}", " ");
-            return new Verdict(Objection.invalid(text), 0, thrown);
+            IgnoredFieldException ignored = Causes.find(thrown, IgnoredFieldException.class);
+            Objection objection = ignored == null
+                    ? Objection.invalid("the state machine refused the command: " + shorten(thrown.toString()))
+                    : Objection.unknownField(shorten(String.valueOf(ignored.getMessage())));
+            return new Verdict(objection, 0, thrown);
         } finally {
             calls.end();
         }
+    }
+
+    private static String shorten(String reason) {
+        String start = reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) + "..." : reason;
+        return start.replaceAll("\\p{Cc}", " ");
     }
 
     List<byte[]> keysOf(byte[] command) {

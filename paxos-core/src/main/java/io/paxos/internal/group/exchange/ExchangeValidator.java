@@ -123,10 +123,10 @@ public record ExchangeValidator(
 
     private Request mark(Request request, Consumer<Objection> temporary) {
         Objection objection = request.step().isFirst() ? objectionTo(request.commands()) : null;
-        if (objection != null && !objection.isInvalid()) {
+        if (objection != null && !objection.refusesPart()) {
             temporary.accept(objection);
         }
-        return objection != null && objection.isInvalid() ? rejected(request, objection.reason()) : request;
+        return objection != null && objection.refusesPart() ? rejected(request, objection.reason()) : request;
     }
 
     private static Request rejected(Request request, String problem) {

@@ -61,7 +61,7 @@ public final class ClientRefusals {
                     case WITNESS_FULL, KEY_LOCKED, REPLICA_WAKING -> Reason.OVERLOADED;
                     case TRANSACTIONS_UNAVAILABLE -> Reason.NO_LEADER;
                     case COMMAND_TOO_LARGE, TRANSACTION_TOO_LARGE -> Reason.TOO_LARGE;
-                    case MISSING_RELEASE, NODE_REMOVED, GROUP_DENIED, OTHER -> Reason.INVALID;
+                    case MISSING_RELEASE, UNKNOWN_FIELD, NODE_REMOVED, GROUP_DENIED, OTHER -> Reason.INVALID;
                 };
         return new Refused(reason, detail);
     }
