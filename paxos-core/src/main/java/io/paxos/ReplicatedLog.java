@@ -2,6 +2,7 @@
 package io.paxos;
 
 import io.paxos.internal.facade.ReleaseQuery;
+import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -114,13 +115,23 @@ public interface ReplicatedLog {
     /**
      * Waits until the {@link #agreedRelease} has reached this number. Every member knows the commands of that release
      * from then on. <b>A client must wait for this before it sends such a command, or declare its releases</b> with
-     * {@code PaxosClientBuilder.requiredRelease}. An older node cannot tell that the command is new. Another member may
-     * still refuse the command for a moment, until it has caught up. The call raises nothing itself.
+     * {@code Codecs.withReleases} or {@code PaxosClientBuilder.requiredRelease}. An older node cannot always tell that
+     * the command is new. Another member may still refuse the command for a moment, until it has caught up. The call
+     * raises nothing itself.
      *
      * @return false if the timeout has passed first. Failed reads are repeated until then
      * @throws PaxosException if the node or host has stopped, or if the last read has failed for a lasting reason
      */
     default boolean awaitRelease(int release, Duration timeout) throws InterruptedException {
         return ReleaseQuery.await(this::agreedRelease, release, timeout);
+    }
+
+    /**
+     * Returns a view whose commands need at least this release. The default returns this log, because a node or a host
+     * asks its own state machine.
+     */
+    @Internal
+    default ReplicatedLog requiringRelease(int release) {
+        return this;
     }
 }

@@ -92,6 +92,11 @@ record TracedGroups(ReplicatedGroups groups, CallSpans spans) implements Replica
         }
 
         @Override
+        public void requireRelease(byte[] command, int release) {
+            transaction.requireRelease(command, release);
+        }
+
+        @Override
         public CompletableFuture<TransactionOutcome> commit() {
             return spans.async(CallSpans.TRANSACTION, transaction::commit);
         }

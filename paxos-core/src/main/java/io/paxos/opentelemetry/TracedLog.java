@@ -40,6 +40,11 @@ record TracedLog(ReplicatedLog log, CallSpans spans) implements ReplicatedLog {
         return CallSpans.async(span, () -> submitterFor(span).submit(command, timeout));
     }
 
+    @Override
+    public ReplicatedLog requiringRelease(int release) {
+        return new TracedLog(log.requiringRelease(release), spans);
+    }
+
     private LocatingSubmitter submitterFor(Span span) {
         return new LocatingSubmitter(log, position -> CallSpans.locate(span, position));
     }

@@ -89,7 +89,7 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
 
         <R, Q, A> Codecs<C, R, Q, A> around(Codecs<C, R, Q, A> codecs) {
             Codec<C> commands = Codec.of(codecs.commands()::encode, bytes -> decode(codecs.commands(), bytes));
-            return new Codecs<>(commands, codecs.results(), codecs.queries(), codecs.answers());
+            return new Codecs<>(commands, codecs.results(), codecs.queries(), codecs.answers(), codecs.releases());
         }
 
         private C decode(Codec<C> commands, byte[] bytes) throws Exception {

@@ -7,6 +7,7 @@ import io.paxos.model.Entry;
 import io.paxos.model.GroupMessage;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /**
  * The codecs of one application. Its servers, clients and tests share this value.
@@ -17,18 +18,28 @@ import java.util.function.Function;
  * Reply reply = STOCK.on(nodeOrClient).submit(new Reserve("tea", 2)).join();
  * }</pre>
  *
+ * @param releases see {@link #withReleases}
  * @param <C> commands
  * @param <R> results of commands
  * @param <Q> queries
  * @param <A> answers to queries
  */
-public record Codecs<C, R, Q, A>(Codec<C> commands, Codec<R> results, Codec<Q> queries, Codec<A> answers) {
+public record Codecs<C, R, Q, A>(
+        Codec<C> commands, Codec<R> results, Codec<Q> queries, Codec<A> answers, ToIntFunction<? super C> releases) {
+
+    private static final ToIntFunction<Object> ANY_RELEASE = command -> 0;
 
     public Codecs {
         Objects.requireNonNull(commands, "commands");
         Objects.requireNonNull(results, "results");
         Objects.requireNonNull(queries, "queries");
         Objects.requireNonNull(answers, "answers");
+        Objects.requireNonNull(releases, "releases");
+    }
+
+    /** Creates codecs whose commands every release knows. */
+    public Codecs(Codec<C> commands, Codec<R> results, Codec<Q> queries, Codec<A> answers) {
+        this(commands, results, queries, answers, ANY_RELEASE);
     }
 
     /** Returns codecs whose queries have the type of the commands, and whose answers have that of the results. */
@@ -38,7 +49,19 @@ public record Codecs<C, R, Q, A>(Codec<C> commands, Codec<R> results, Codec<Q> q
 
     /** Returns a copy with other types for queries and their answers. */
     public <Q2, A2> Codecs<C, R, Q2, A2> withQueries(Codec<Q2> otherQueries, Codec<A2> otherAnswers) {
-        return new Codecs<>(commands, results, otherQueries, otherAnswers);
+        return new Codecs<>(commands, results, otherQueries, otherAnswers, releases);
+    }
+
+    /**
+     * Returns a copy that declares the {@linkplain io.paxos.StateMachine#requiredRelease release of each command}. A
+     * typed state machine and the views from {@link #on} all use this function. So a remote client keeps a new command
+     * from an old node, which might misread it. See {@code docs/one-log/changing.md}.
+     *
+     * @param ofCommand returns the first release that knows a command. Any thread may call it, and it must not block.
+     *     A view passes its exceptions to the caller, and sends nothing
+     */
+    public Codecs<C, R, Q, A> withReleases(ToIntFunction<? super C> ofCommand) {
+        return new Codecs<>(commands, results, queries, answers, ofCommand);
     }
 
     /** Returns a typed view of a node or a client. The view has no state, and needs no closing. */

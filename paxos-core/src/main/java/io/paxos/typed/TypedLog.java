@@ -9,9 +9,11 @@ import io.paxos.ReplicatedLog;
 import io.paxos.Watch;
 import io.paxos.internal.base.jvm.Futures;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -38,42 +40,58 @@ public final class TypedLog<C, R, Q, A> {
 
     /** See {@link ReplicatedLog#submit(byte[])}. */
     public CompletableFuture<R> submit(C command) {
-        return Futures.map(log.submit(encode(command)), this::decodeResult);
+        return Futures.map(logFor(command).submit(encode(command)), this::decodeResult);
     }
 
     /** See {@link ReplicatedLog#submit(byte[], Duration)}. */
     public CompletableFuture<R> submit(C command, Duration timeout) {
-        return Futures.map(log.submit(encode(command), timeout), this::decodeResult);
+        return Futures.map(logFor(command).submit(encode(command), timeout), this::decodeResult);
     }
 
     /** See {@link ReplicatedLog#submitAll(List)}. */
     public List<CompletableFuture<R>> submitAll(List<? extends C> commands) {
-        return decodeAll(log.submitAll(encodeAll(commands)));
+        return submitAll(commands, ReplicatedLog::submitAll);
     }
 
     /** See {@link ReplicatedLog#submitAll(List, Duration)}. */
     public List<CompletableFuture<R>> submitAll(List<? extends C> commands, Duration timeout) {
-        return decodeAll(log.submitAll(encodeAll(commands), timeout));
+        return submitAll(commands, (target, encoded) -> target.submitAll(encoded, timeout));
+    }
+
+    /** No command is submitted before all are encoded. */
+    private List<CompletableFuture<R>> submitAll(
+            List<? extends C> commands,
+            BiFunction<ReplicatedLog, List<byte[]>, List<CompletableFuture<byte[]>>> submitter) {
+        List<byte[]> encoded = encodeAll(commands);
+        List<ReplicatedLog> targets = commands.stream().map(this::logFor).toList();
+        if (targets.stream().allMatch(log::equals)) {
+            return decodeAll(submitter.apply(log, encoded));
+        }
+        List<CompletableFuture<byte[]>> results = new ArrayList<>(encoded.size());
+        for (int i = 0; i < encoded.size(); i++) {
+            results.addAll(submitter.apply(targets.get(i), encoded.subList(i, i + 1)));
+        }
+        return decodeAll(results);
     }
 
     /** See {@link ReplicatedLog#submitAndWait}. */
     public R submitAndWait(C command, Duration timeout) {
-        return decodeResult(log.submitAndWait(encode(command), timeout));
+        return decodeResult(logFor(command).submitAndWait(encode(command), timeout));
     }
 
     /** See {@link ReplicatedLog#execute(byte[])}. */
     public CompletableFuture<TypedOutcome<R>> execute(C command) {
-        return Futures.map(log.execute(encode(command)), this::typed);
+        return Futures.map(logFor(command).execute(encode(command)), this::typed);
     }
 
     /** See {@link ReplicatedLog#execute(byte[], Duration)}. */
     public CompletableFuture<TypedOutcome<R>> execute(C command, Duration timeout) {
-        return Futures.map(log.execute(encode(command), timeout), this::typed);
+        return Futures.map(logFor(command).execute(encode(command), timeout), this::typed);
     }
 
     /** See {@link ReplicatedLog#executeAndWait}. */
     public TypedOutcome<R> executeAndWait(C command, Duration timeout) throws InterruptedException {
-        return typed(log.executeAndWait(encode(command), timeout));
+        return typed(logFor(command).executeAndWait(encode(command), timeout));
     }
 
     /** See {@link ReplicatedLog#ask}. */
@@ -105,6 +123,11 @@ public final class TypedLog<C, R, Q, A> {
     /** See {@link ReplicatedLog#reader}. */
     public TypedLogReader<C> reader() {
         return new TypedLogReader<>(codecs, log.reader());
+    }
+
+    private ReplicatedLog logFor(C command) {
+        int release = command == null ? 0 : codecs.releases().applyAsInt(command); // The codec refuses null.
+        return release > 1 ? log.requiringRelease(release) : log;
     }
 
     private byte[] encode(C command) {

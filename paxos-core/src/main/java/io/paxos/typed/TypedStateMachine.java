@@ -61,11 +61,14 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
     protected void check(C command) {}
 
     /**
-     * Returns the lowest release that knows a command. See {@link StateMachine#requiredRelease}. The default is 0. A
-     * machine with release 1 takes all members to have that release, so declare your first new command with release 2.
+     * Returns the lowest release that knows a command. See {@link StateMachine#requiredRelease}. A machine with
+     * release 1 takes all members to have that release, so declare your first new command with release 2.
+     *
+     * <p>The default calls the function of {@link Codecs#withReleases}, and returns 0 without one. Prefer that function
+     * to an override, because remote clients share it.
      */
     protected int releaseFor(C command) {
-        return 0;
+        return codecs.releases().applyAsInt(command);
     }
 
     /**

@@ -29,15 +29,24 @@ public final class TypedTransaction<C, R> {
 
     /** Adds a command for the group that owns its key. */
     public TypedTransaction<C, R> add(C command) {
-        byte[] encoded = codecs.commands().encode(command);
+        byte[] encoded = encode(command);
         transaction.add(Codec.STRING.encode(keyOf.apply(command)), encoded);
         return this;
     }
 
     /** See {@link Transaction#add(int, byte[])}. */
     public TypedTransaction<C, R> add(int group, C command) {
-        transaction.add(group, codecs.commands().encode(command));
+        transaction.add(group, encode(command));
         return this;
+    }
+
+    private byte[] encode(C command) {
+        byte[] encoded = codecs.commands().encode(command);
+        int release = codecs.releases().applyAsInt(command);
+        if (release > 1) {
+            transaction.requireRelease(encoded, release);
+        }
+        return encoded;
     }
 
     /** See {@link Transaction#commit()}. */

@@ -147,7 +147,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
                     throw new UnsupportedOperationException("this machine answers no queries; call withQueries");
                 },
                 command -> {},
-                new Releases<>(1, command -> 0, agreedRelease -> null));
+                new Releases<>(1, codecs.releases(), agreedRelease -> null));
     }
 
     /** Returns a machine that answers queries with this function. An exception fails only that read. */
@@ -173,9 +173,18 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     }
 
     /**
-     * Returns a machine with another {@linkplain StateMachine#release release}.
+     * Returns a machine with another {@linkplain StateMachine#release release}. {@link Codecs#withReleases} declares
+     * which commands need it.
      *
      * @param number 1 or more
+     */
+    public ValueMachine<S, C, R, Q, A> withRelease(int number) {
+        return withRelease(number, releases.ofCommand);
+    }
+
+    /**
+     * Like {@link #withRelease(int)}, with a function that replaces that of the codecs. Remote clients do not share it.
+     *
      * @param ofCommand returns the first release that knows a command. A node refuses the command while a member
      *     reports an older release
      */

@@ -12,11 +12,15 @@ import io.paxos.internal.group.sender.TransactionRun;
 import io.paxos.model.HashSlots;
 import io.paxos.transaction.Transaction;
 import io.paxos.transaction.TransactionOutcome;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the commands of a {@link Transaction}, and makes sure that only one {@link TransactionRun} commits them. */
@@ -33,8 +37,12 @@ public final class TransactionBuilder implements Transaction {
 
         Duration defaultTimeout();
 
-        /** Returns the port of all runs. */
-        TransactionPort port();
+        /**
+         * Returns the port of all runs.
+         *
+         * @param declared returns the release that the caller has declared for a command, or 0
+         */
+        TransactionPort port(ToIntFunction<byte[]> declared);
 
         /**
          * Calls {@link TransactionRun#start} on the port's thread, and passes the outcome to the completion on the
@@ -49,6 +57,7 @@ public final class TransactionBuilder implements Transaction {
 
     // Guarded by this object.
     private final List<TransactionItem> items = new ArrayList<>();
+    private final Map<ByteBuffer, Integer> releases = new HashMap<>();
     private long bytes;
     private @Nullable TransactionRun run;
     private @Nullable CompletableFuture<TransactionOutcome> latest;
@@ -82,6 +91,15 @@ public final class TransactionBuilder implements Transaction {
         return add(new TransactionItem(group, 0, command.clone()));
     }
 
+    @Override
+    public synchronized void requireRelease(byte[] command, int release) {
+        releases.merge(ByteBuffer.wrap(command), release, Math::max);
+    }
+
+    private synchronized int releaseOf(byte[] command) {
+        return releases.isEmpty() ? 0 : releases.getOrDefault(ByteBuffer.wrap(command), 0);
+    }
+
     private synchronized Transaction add(TransactionItem item) {
         checkState(run == null, "commit was called already; begin another transaction");
         items.add(item);
@@ -108,7 +126,7 @@ public final class TransactionBuilder implements Transaction {
             if (latest != null && !mayRunAfter(previous)) {
                 return latest.copy();
             }
-            run = run == null ? new TransactionRun(items, runner.port()) : run;
+            run = run == null ? new TransactionRun(items, runner.port(this::releaseOf)) : run;
             started = run;
             latest = next;
             size = (int) Math.min(bytes, Integer.MAX_VALUE);

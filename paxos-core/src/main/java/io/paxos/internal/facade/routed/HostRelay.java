@@ -48,6 +48,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the {@link Relay} of a host its thread, its limits, and the executor of its futures. Thread-safe. */
@@ -255,7 +256,12 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
         return host.configuration.submitTimeout();
     }
 
+    /** A host asks its own state machines for the releases. */
     @Override
+    public TransactionPort port(ToIntFunction<byte[]> declared) {
+        return port();
+    }
+
     public TransactionPort port() {
         return host.core.relay().exchange().transactions();
     }

@@ -24,6 +24,7 @@ import io.paxos.internal.node.client.ClientRefusals;
 import io.paxos.internal.node.client.OutcomeQuery;
 import io.paxos.model.CommitTimes;
 import io.paxos.model.HashSlots;
+import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.transaction.Transaction;
 import io.paxos.transport.netty.internal.client.Call;
@@ -106,6 +107,9 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     private final ClientViews views;
     private final AtomicReference<RemoteLogReader> reader;
 
+    /** The release that each command of this view needs at least. */
+    private final int releaseMin;
+
     PaxosClient(ClientSettings settings) {
         this(settings, new ClientLoop(settings), CallTarget.ONLY_LOG, null);
         loop.start();
@@ -119,6 +123,17 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         this.target = target;
         this.views = views != null ? views : new ClientViews(this::newView);
         this.reader = new AtomicReference<>(new RemoteLogReader(loop, target));
+        this.releaseMin = 0;
+    }
+
+    private PaxosClient(PaxosClient original, int releaseMin) {
+        this.settings = original.settings;
+        this.defaultTimeout = original.defaultTimeout;
+        this.loop = original.loop;
+        this.target = original.target;
+        this.views = original.views;
+        this.reader = original.reader;
+        this.releaseMin = releaseMin;
     }
 
     private PaxosClient newView(CallTarget viewTarget) {
@@ -280,7 +295,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         if (refusal != null) {
             return CompletableFuture.completedFuture(loop.outcomes().count(refusal));
         }
-        int release = settings.requiredRelease().applyAsInt(command);
+        int release = releaseOf(command);
         CallTarget log = targetOf(command, false);
         InFlightLimiter limiter = loop.limiter(log);
         if (!limiter.reserveCommand(command.length)) {
@@ -302,7 +317,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
             return loop.outcomes().count(refusal);
         }
         loop.prepareToWait();
-        int release = settings.requiredRelease().applyAsInt(command);
+        int release = releaseOf(command);
         CallTarget log = targetOf(command, false);
         InFlightLimiter limiter = loop.limiter(log);
         if (!limiter.reserveCommand(command.length, timeout.toNanos())) {
@@ -313,6 +328,16 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         } catch (ExecutionException impossible) {
             throw new IllegalStateException("the future of a command failed unexpectedly", impossible);
         }
+    }
+
+    @Internal
+    @Override
+    public ReplicatedLog requiringRelease(int release) {
+        return new PaxosClient(this, release);
+    }
+
+    private int releaseOf(byte[] command) {
+        return Math.max(releaseMin, settings.requiredRelease().applyAsInt(command));
     }
 
     private CompletableFuture<Outcome> enqueue(

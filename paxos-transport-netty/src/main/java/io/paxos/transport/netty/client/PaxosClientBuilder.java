@@ -159,7 +159,8 @@ public final class PaxosClientBuilder {
 
     /**
      * Declares the release of the state machine that each command needs. By default, only the receiving node checks
-     * that, and an old node may accept a command that it misunderstands.
+     * that, and an old node may accept a command that it misunderstands. A typed view needs no such call if its codecs
+     * {@linkplain io.paxos.typed.Codecs#withReleases declare the releases}. With both, the higher number counts.
      *
      * <p>The client sends a command above release 1 only to a log whose {@linkplain PaxosClient#agreedRelease agreed
      * release} suffices. The same holds for each part of a transaction. The client first asks the log to raise its

@@ -19,6 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 
 /**
  * Runs the steps of a client's transactions on its event loop. After the client's end, any thread runs them, one at a
@@ -69,8 +70,8 @@ public final class ClientTransactions implements TransactionBuilder.Runner {
     }
 
     @Override
-    public TransactionPort port() {
-        return new RemoteTransactionPort(settings, calls, this, new ArrayList<>());
+    public TransactionPort port(ToIntFunction<byte[]> declared) {
+        return new RemoteTransactionPort(settings, calls, this, declared, new ArrayList<>());
     }
 
     @Override

@@ -25,15 +25,21 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives one transaction the routes, sessions and reads of its client. {@link ClientTransactions} runs its calls.
  *
+ * @param declared returns the release that a typed view has declared for a command, or 0
  * @param requirements the releases above 1 that the parts of the latest attempt need
  */
 record RemoteTransactionPort(
-        ClientSettings settings, CallRouter calls, ClientTransactions steps, List<Requirement> requirements)
+        ClientSettings settings,
+        CallRouter calls,
+        ClientTransactions steps,
+        ToIntFunction<byte[]> declared,
+        List<Requirement> requirements)
         implements TransactionPort {
     private static final int RELEASE_POLL_MILLIS = 5;
 
@@ -116,7 +122,7 @@ record RemoteTransactionPort(
 
     private void addRequirementsOf(Part part) {
         for (byte[] command : part.commands()) {
-            int release = settings.requiredRelease().applyAsInt(command);
+            int release = Math.max(declared.applyAsInt(command), settings.requiredRelease().applyAsInt(command));
             if (release > 1) {
                 requirements.add(new Requirement(release).bindTo(Objects.requireNonNull(calls.use(part.group()))));
             }
