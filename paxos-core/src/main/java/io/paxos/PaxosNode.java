@@ -14,6 +14,7 @@ import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.node.driver.failure.SkipRequest;
 import io.paxos.internal.node.runtime.LocalCommands;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.transport.RestartHazard;
@@ -442,6 +443,16 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      */
     public Optional<FailedCommand> failedCommand() {
         return Optional.ofNullable(local().runtime().failure()).map(view -> new FailedCommand(view.failure()));
+    }
+
+    /**
+     * Returns whether this node has applied the switch to the formats of version 0.7. Every command that is submitted
+     * afterwards follows the switch in the log. The answer never returns to false, but a restarted node first has to
+     * load its state. Any thread may call this, and it takes no lock. Internal: applications must not depend on it.
+     */
+    @Internal
+    public boolean usesNewFormats() {
+        return local().runtime().usesNewFormats();
     }
 
     /**

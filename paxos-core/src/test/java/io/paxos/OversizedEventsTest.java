@@ -17,6 +17,8 @@ import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 import io.paxos.typed.Transition;
 import io.paxos.typed.ValueMachine;
+import java.io.DataInput;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -45,9 +47,24 @@ class OversizedEventsTest {
         return String.valueOf(count);
     }
 
-    private static StateMachine newPlainMachine() {
-        long[] count = {0};
-        return entry -> emit(entry, ++count[0]).getBytes(UTF_8);
+    private static final class PlainCounter implements StateMachine {
+        private long count;
+
+        @Override
+        public byte[] apply(Entry entry) {
+            return emit(entry, ++count).getBytes(UTF_8);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long captured = count;
+            return out -> out.writeLong(captured);
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            count = in.readLong();
+        }
     }
 
     private static StateMachine newValueMachine() {
@@ -55,9 +72,32 @@ class OversizedEventsTest {
                 CODECS, 0L, Codec.LONG, (count, command, entry) -> new Transition<>(count + 1, emit(entry, count + 1)));
     }
 
-    private static StateMachine newWrapper() {
-        StateMachine inner = newValueMachine();
-        return entry -> inner.apply(entry).clone();
+    /** Has a change of its own, which the inner machine cannot undo. */
+    private static final class Wrapper implements StateMachine {
+        private final StateMachine inner = newValueMachine();
+        private long calls;
+
+        @Override
+        public byte[] apply(Entry entry) {
+            calls++;
+            return (new String(inner.apply(entry), UTF_8) + " of " + calls).getBytes(UTF_8);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long captured = calls;
+            Snapshot ofInner = inner.snapshot();
+            return out -> {
+                out.writeLong(captured);
+                ofInner.writeTo(out);
+            };
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            calls = in.readLong();
+            inner.restore(in);
+        }
     }
 
     private static final class RocksCounter extends RocksStateMachine<String, String, String, String> {
@@ -87,19 +127,18 @@ class OversizedEventsTest {
     }
 
     @Test
-    void aMachineThatCannotUndoKeepsItsEarlierChangesOnEveryReplica() {
-        try (var cluster = start(3, OversizedEventsTest::newPlainMachine)) {
+    void aMachineThatCannotUndoLosesTheCommandInAReplay() {
+        try (var cluster = start(3, PlainCounter::new)) {
             for (String command : List.of("large", "wrapped")) {
-                var failure = assertThrows(UnknownOutcomeException.class, () -> submit(cluster.node(1), command));
-                assertTrue(failure.getMessage().contains("its events exceed 4194304 bytes"), failure.getMessage());
-                assertTrue(failure.getMessage().contains("earlier changes and events stay"), failure.getMessage());
+                var failure = assertThrows(InvalidCommandException.class, () -> submit(cluster.node(1), command));
+                assertTrue(failure.getMessage().contains("above the limit of 4194304"), failure.getMessage());
             }
 
-            assertEquals("3", submit(cluster.node(1), "a"));
-            assertEquals("4", submit(cluster.node(2), "b"));
-            assertEquals("5", submit(cluster.restart(cluster.node(3)), "c"));
+            assertEquals("1", submit(cluster.node(1), "a"));
+            assertEquals("2", submit(cluster.node(2), "b"));
+            assertEquals("3", submit(cluster.restart(cluster.node(3)), "c"));
             assertEquals(
-                    List.of("large", "wrapped", "a", "b", "c"),
+                    List.of("a", "b", "c"),
                     Echo.eventsFrom(Position.FIRST, cluster.node(3).reader()));
         }
     }
@@ -123,13 +162,13 @@ class OversizedEventsTest {
     }
 
     @Test
-    void aWrapperMayHaveChangedMoreThanItsInnerMachineHasUndone() throws InterruptedException {
-        try (var cluster = TestHostCluster.<StateMachine>of(1, 1, group -> newWrapper())) {
+    void aWrapperLosesItsOwnChangesInAReplay() throws InterruptedException {
+        try (var cluster = TestHostCluster.<StateMachine>of(1, 1, group -> new Wrapper())) {
             Outcome outcome = cluster.host(1).log(1).executeAndWait("large".getBytes(UTF_8), TIMEOUT);
 
-            String detail = assertInstanceOf(Outcome.Unknown.class, outcome).detail();
-            assertTrue(detail.contains("earlier changes and events stay"), detail);
-            assertEquals("1", submit(cluster.host(1).log(1), "a"));
+            String detail = assertInstanceOf(Outcome.Refused.class, outcome).detail();
+            assertTrue(detail.contains("above the limit of 4194304"), detail);
+            assertEquals("1 of 1", submit(cluster.host(1).log(1), "a"));
         }
     }
 }

@@ -34,7 +34,8 @@ class UndoByReplayTest {
         assertSkipsBad(
                 () -> kind.create(command -> {
                     if (command.equals("bad")) {
-                        throw new IllegalStateException("wrapped", new LossyValueException("Order.total is lost", null));
+                        throw new IllegalStateException(
+                                "wrapped", new LossyValueException("Order.total is lost", null));
                     }
                     return false;
                 }),

@@ -52,7 +52,10 @@ public final class FrameCodec {
     public static final int VERSION = 1;
 
     /** The highest frame version that this class reads and writes. */
-    public static final int VERSION_MAX = 7;
+    public static final int VERSION_MAX = 8;
+
+    /** The lowest frame version of a node that knows the formats of version 0.7. It adds no message. */
+    public static final int NEW_FORMATS_VERSION = 8;
 
     /** The lowest frame version of a node that compares its state at the leader's order. */
     public static final int COMPARISON_VERSION = 7;

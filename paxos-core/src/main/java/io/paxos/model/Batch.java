@@ -20,7 +20,7 @@ import java.util.List;
  * @param agreedTimeMillis the leader's timestamp. The cluster's clock (agreed time) is the highest timestamp in the log
  *     up to this batch
  * @param featureLevel the version of the feature set that a node must support to apply the commands; 1 for
- *     {@link MembershipCommands}, otherwise 0
+ *     {@link MembershipCommands}, otherwise 0 or {@link #NEW_FORMATS_LEVEL}
  * @param commands at least one, at most {@link #COMMANDS_MAX}
  * @param timestampMicros the leader's time of day, from which {@link CommitTimes#after} derives the commit time; or 0
  */
@@ -30,6 +30,9 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
     public static final int FORMAT_LEVEL = 1;
 
     private static final int TIMED_FORMAT_LEVEL = 2;
+
+    /** The feature level that switches a log to the formats of version 0.7. Earlier versions stop at it. */
+    public static final int NEW_FORMATS_LEVEL = 2;
 
     /** Bytes before the first command. */
     public static final int HEADER_BYTES = 2 + 4 + 8 + 2 + 4;

@@ -152,8 +152,8 @@ class FrameCodecTest {
     @Test
     void anotherVersionIsRefusedByName() {
         assertEquals(
-                "frame version: 8 is unknown to this version, which knows 1..7",
-                refused(damaged(bytes -> bytes.putShort(4, (short) 8), true)));
+                "frame version: 9 is unknown to this version, which knows 1..8",
+                refused(damaged(bytes -> bytes.putShort(4, (short) 9), true)));
     }
 
     @Test

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.InvalidCommandException;
 import io.paxos.ReadLevel;
+import io.paxos.Snapshot;
 import io.paxos.StateMachine;
-import io.paxos.UnknownOutcomeException;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -16,6 +16,7 @@ import io.paxos.simulation.StateMachineCheck;
 import io.paxos.testing.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -73,6 +74,14 @@ class UnpairedSurrogateTest {
         }
 
         @Override
+        public Snapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(DataInput in) {}
+
+        @Override
         public Optional<String> checkTogether(List<String> names) {
             names.forEach(Codec.STRING::encode);
             return Optional.empty();
@@ -112,8 +121,8 @@ class UnpairedSurrogateTest {
     }
 
     @Test
-    void machineThatCannotUndoReportsAnUnknownOutcome() {
-        assertSurvives(Announcer::new, UnknownOutcomeException.class);
+    void machineThatCannotUndoRefusesItsCommandAfterAReplay() {
+        assertSurvives(Announcer::new, InvalidCommandException.class);
     }
 
     private static void assertSurvives(Supplier<StateMachine> machines, Class<? extends Exception> outcome) {

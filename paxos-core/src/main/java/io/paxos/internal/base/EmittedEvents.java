@@ -70,12 +70,16 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
         }
 
         /**
-         * Returns how the command ends, or null if it must stop the node. It does not count as undone if only an inner
-         * state machine has undone its changes.
+         * Returns false if only an inner state machine has undone its changes, because the outer one may have more.
          */
         @SuppressWarnings("ReferenceEquality") // Two state machines may be equal.
+        public boolean isUndoneBy(Object machine) {
+            return undoneBy == machine;
+        }
+
+        /** Returns how the command ends, or null if it fails. After the switch, it fails unless it is undone. */
         public @Nullable EventOverflow endIn(Object machine) {
-            if (undoneBy == machine) {
+            if (isUndoneBy(machine)) {
                 return endIfUndone;
             }
             return endIfUndone == EventOverflow.UNDONE || isOfText ? EventOverflow.INCOMPLETE : null;
@@ -114,6 +118,7 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
     private boolean isRefused;
     private boolean hasSqlError;
     private boolean needsReplay;
+    private boolean mustBeWhole;
 
     /** Returns an empty list for a command that is applied at this agreed release. */
     public static EmittedEvents at(int agreedRelease) {
@@ -191,6 +196,15 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
         events = null;
         messages = null;
         bytes = 0;
+    }
+
+    /** Records that the command follows the switch to version 0.7, and so cannot end as incomplete. */
+    public void requireWhole() {
+        mustBeWhole = true;
+    }
+
+    public static boolean mustBeWhole(List<byte[]> eventsOfEntry) {
+        return eventsOfEntry instanceof EmittedEvents emitted && emitted.mustBeWhole;
     }
 
     /** Records that the entry's command has refused itself, so that a transaction or a sender learns of that. */

@@ -11,7 +11,7 @@ public enum EventOverflow {
             "its events exceed " + EmittedEvents.BYTES_MAX
                     + " bytes, or a message is too large, so the command is undone"),
 
-    /** The command's earlier changes and events stay, on every replica alike. */
+    /** The command's earlier changes and events stay, on every replica alike. Only before the switch to 0.7. */
     INCOMPLETE(
             2,
             "its events exceed " + EmittedEvents.BYTES_MAX

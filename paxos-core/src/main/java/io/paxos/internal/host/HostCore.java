@@ -225,7 +225,15 @@ public final class HostCore<N extends HostedNode> {
         gates.set(group, gate);
         NodeTime time = NodeTime.ofReplica(commitClock);
         var environment = new NodeEnvironment(
-                nameOf(group), false, "", IDLE_CHECK_MILLIS, gate, limits.newShare(gate), time, releases);
+                nameOf(group),
+                false,
+                "",
+                IDLE_CHECK_MILLIS,
+                gate,
+                limits.newShare(gate),
+                time,
+                releases,
+                platform.placementNode()::usesNewFormats);
         return new HostPlatform.ReplicaParts(
                 environment, links.replicaTransport(group, start.founding()), files.pooling(journals::open));
     }

@@ -117,6 +117,9 @@ public sealed interface Event {
      */
     record TimestampIs(long micros) implements Event {}
 
+    /** Sets the feature level of the following batches, except those of membership commands. It has no effects. */
+    record FeatureLevelIs(int level) implements Event {}
+
     /**
      * Requests a read point (Raft: read index): the slot that must be applied before a linearizable read. The answer is
      * {@link Notice.ReadPointReady}. If no leader answers, there is no notice and the driver retries.

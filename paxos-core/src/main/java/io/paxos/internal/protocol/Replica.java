@@ -117,6 +117,10 @@ public final class Replica {
             shared.timestamps.set(timestamp.micros());
             return Effects.NONE;
         }
+        if (event instanceof Event.FeatureLevelIs feature) {
+            shared.batchFeatureLevel = feature.level();
+            return Effects.NONE;
+        }
         boolean completed = false;
         try {
             EffectsBuilder out = new EffectsBuilder(advanceTime(event));

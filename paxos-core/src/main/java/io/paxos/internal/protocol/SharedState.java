@@ -41,6 +41,10 @@ public final class SharedState {
     public final LostValues lostValues = new LostValues();
     public final SessionExpiry expiry = new SessionExpiry();
     public final Timestamps timestamps = new Timestamps();
+
+    /** See {@link Event.FeatureLevelIs}. */
+    public int batchFeatureLevel;
+
     public final Memberships memberships;
     public final PeerClaims peers;
     public final PrefixAges prefixAges;

@@ -72,7 +72,7 @@ public final class HostParts {
         TickGate gate = new TickGate(ticks, ticks.newPresence(1, List::of), CommandGate.OPEN);
         SharedLimits share = limits.newShare(gate);
         share.join(load);
-        return new NodeEnvironment("n1/g1", false, "", 1, gate, share, NodeTime.off(), new ReleaseMemory());
+        return new NodeEnvironment("n1/g1", false, "", 1, gate, share, NodeTime.off(), new ReleaseMemory(), () -> true);
     }
 
     public static void sleepFor(NodeTicks ofReplica, long millis, Load load) {

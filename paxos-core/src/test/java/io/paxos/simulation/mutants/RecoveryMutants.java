@@ -83,7 +83,7 @@ final class RecoveryMutants {
                         .in("Incident", "failure.call().kind() != FailedCall.Kind.COMMAND", "floor < 0")
                         .caughtBy(RULES + "noMemberIsAskedForItsPromiseAboutAMessage", SCRIPTED),
                 Mutant.of("part-counts-as-undone", "C1", "a transaction's part is resumed like an ordinary command")
-                        .in("CurrentSlot", "kind == FailedCall.Kind.COMMAND && ", "")
+                        .in("CurrentSlot", " && kind == FailedCall.Kind.COMMAND", "")
                         .caughtBy("LockedPartTest#aPartThatThrowsNeverCountsAsUndone", SCRIPTED),
                 Mutant.of("hang-needs-no-force", "C1", "a command that has hung is skipped without force")
                         .in("FailureMemory", "cause != Cause.ENDED && ", "")

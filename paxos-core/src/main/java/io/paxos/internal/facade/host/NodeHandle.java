@@ -92,6 +92,11 @@ public record NodeHandle<M extends StateMachine>(
     }
 
     @Override
+    public boolean usesNewFormats() {
+        return runtime().usesNewFormats();
+    }
+
+    @Override
     public boolean isRestoring() {
         return runtime().isRestoring();
     }

@@ -90,7 +90,6 @@ public final class LocalNode {
         this.logReader = new NodeLogReader(this);
         this.gateway = new NodeClientGateway(this);
         runtime.tasks().include(MonitoredTask.ENDPOINT, gateway::endpointProblems);
-        runtime.declareSettings(configuration.comparedSettings());
     }
 
     /** Starts a node that belongs to no host. */

@@ -15,8 +15,6 @@ import io.paxos.internal.group.exchange.ExchangeLimits;
 import io.paxos.internal.host.HostPlatform;
 import io.paxos.internal.host.runtime.RelayThread;
 import io.paxos.internal.node.apply.NodeAddress;
-import io.paxos.internal.node.failure.FailurePolicy;
-import io.paxos.internal.node.failure.SkipPermit;
 import io.paxos.internal.node.runtime.NodeComponents;
 import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.internal.node.runtime.ThreadSource;
@@ -99,22 +97,13 @@ public final class NodeStarter {
             checkMembers(configuration, journal.recovered());
             claimMachine(configuration);
             var freeSpace = new FreeSpaceGauge(DirectoryProbes.freeBytes(measuredDirectory));
-            boolean mayRebuild = mayRebuild(configuration.settings().options().failurePolicy(), storage);
             var files = new FileStorage(storage);
-            InitialState initial = mayRebuild ? InitialState.of(configuration.stateMachine()) : InitialState.UNKNOWN;
+            InitialState initial = InitialState.of(configuration.stateMachine());
             StartedLog started =
                     assemble(configuration, files, journal, freeSpace, environment, ThreadSource.OWN, initial);
             recordStoreVolume(configuration);
             return started;
         });
-    }
-
-    private static boolean mayRebuild(FailurePolicy policy, Storage directory) {
-        try {
-            return policy != FailurePolicy.STOP || SkipPermit.existsIn(directory);
-        } catch (IOException damaged) {
-            return false; // The start fails with this cause when it reads the file again.
-        }
     }
 
     /** Starts a node on a directory that its host has prepared. */
@@ -140,6 +129,7 @@ public final class NodeStarter {
             DirectoryProbes.newestSnapshotMillis(configuration.directory())
                     .ifPresent(runtime.instruments()::onSnapshotFound);
             runtime.clients().advertise(new NodeAddress("", configuration.clientAddress()));
+            runtime.declareSettings(configuration.comparedSettings());
             runtime.start();
             return started;
         } catch (IOException failed) {

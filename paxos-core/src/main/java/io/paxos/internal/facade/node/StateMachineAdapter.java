@@ -21,6 +21,7 @@ import io.paxos.internal.facade.ReleaseProbe;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.CapturedState;
 import io.paxos.internal.node.apply.EventOverflowException;
+import io.paxos.internal.node.apply.IncompleteCommandException;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HeapDemand;
@@ -115,6 +116,9 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
             return machine.apply(entry);
         } catch (RuntimeException thrown) {
             EmittedEvents.LimitException limit = EmittedEvents.LimitException.causing(thrown);
+            if (limit != null && !limit.isUndoneBy(machine) && EmittedEvents.mustBeWhole(entry.events())) {
+                throw new IncompleteCommandException(limit, thrown);
+            }
             EventOverflow overflow = limit == null ? null : limit.endIn(machine);
             if (overflow == null) {
                 throw thrown;

@@ -52,6 +52,11 @@ public interface HostedNode {
         return false;
     }
 
+    /** Returns whether the node has applied the switch to the formats of version 0.7. Any thread may call this. */
+    default boolean usesNewFormats() {
+        return false;
+    }
+
     /** Returns whether the state machine builds a state from a received snapshot. */
     default boolean isRestoring() {
         return false;

@@ -161,6 +161,9 @@ public final class CurrentSlot {
     public byte[] apply(
             Position position, SessionId session, byte[] command, FailedCall.Kind kind, @Nullable LockedInputs inputs) {
         EmittedEvents emitted = newEvents(inputs);
+        if (tables.usesNewFormats) {
+            emitted.requireWhole();
+        }
         byte[] result;
         try {
             result = application.apply(entryOf(position, session, command, emitted, inputs));
@@ -168,6 +171,9 @@ public final class CurrentSlot {
         } catch (EventOverflowException ended) {
             endCommand(position, emitted);
             throw ended;
+        } catch (IncompleteCommandException incomplete) {
+            FailedCall call = FailedCall.of(position, 0, kind, List.of(command), incomplete.limit());
+            throw new ApplyFailedException(call, OpenFailure.Cause.OVER_LIMIT, incomplete.thrown());
         } catch (Throwable thrown) {
             throw new ApplyFailedException(
                     FailedCall.of(position, 0, kind, List.of(command), thrown), causeOf(thrown, kind, emitted), thrown);

@@ -76,6 +76,9 @@ public final class LogApplier {
     private CommitClock clock = CommitClock.off();
     private volatile ReplicatedTables tables = new ReplicatedTables();
 
+    /** Unlike the tables, it stays set while a rebuild repeats the slots before the switch. */
+    private volatile boolean hasPassedSwitch;
+
     /** Null unless the state lives in a store. */
     private @Nullable ResultBatches stored;
 
@@ -238,9 +241,13 @@ public final class LogApplier {
     /** @param tape null unless the batch comes from a {@link StoredSlot}, so that the state includes it already */
     private void applyBatch(Proposal proposal, Batch batch, byte @Nullable [] tape) {
         long slot = proposal.slot();
-        if (batch.group() != 0 || batch.featureLevel() > MembershipHistory.FEATURE_LEVEL) {
+        if (batch.group() != 0 || batch.featureLevel() > Batch.NEW_FORMATS_LEVEL) {
             throw new IllegalStateException("slot " + slot + ": group " + batch.group() + " at feature level "
                     + batch.featureLevel() + " is unknown to this version");
+        }
+        if (batch.featureLevel() == Batch.NEW_FORMATS_LEVEL && !tables.usesNewFormats) {
+            tables.usesNewFormats = true;
+            hasPassedSwitch = true;
         }
         // Timestamps in the log can decrease. Leader A proposes time 400 in slot 12 and crashes. B, elected without A,
         // proposes time 500 in slot 11 and crashes. C finds both votes and must propose them unchanged. Every replica
@@ -492,6 +499,9 @@ public final class LogApplier {
 
     void continueAfter(long slot, long snapshotChain) {
         applied = slot;
+        if (tables.usesNewFormats) {
+            hasPassedSwitch = true;
+        }
         stateReplacements++;
         isInOldLog = false;
         digests.continueAfter(slot, snapshotChain);
@@ -584,6 +594,11 @@ public final class LogApplier {
     /** Returns the release that every member must have, according to the applied log. Any thread may call this. */
     public int agreedRelease() {
         return tables.agreedRelease;
+    }
+
+    /** Returns whether this process has applied the switch to the formats of version 0.7. Any thread may call this. */
+    public boolean usesNewFormats() {
+        return hasPassedSwitch;
     }
 
     public UsedRelease usedRelease() {

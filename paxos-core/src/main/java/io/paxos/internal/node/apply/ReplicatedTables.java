@@ -45,6 +45,9 @@ public final class ReplicatedTables {
     /** The release of the state machine that every member must have. It never falls. Any thread may read it. */
     volatile int agreedRelease = 1;
 
+    /** Whether the log has switched to the formats and rules of version 0.7. That is permanent. */
+    boolean usesNewFormats;
+
     /** The calls that this state leaves out, although the slots that decide that are still to come. */
     final List<Skip> unconfirmedSkips = new ArrayList<>(0);
 
@@ -70,6 +73,7 @@ public final class ReplicatedTables {
         rules.readSections(sections);
         long commitMicros = CommitTimeSection.read(sections);
         int agreedRelease = ReleaseCodec.readSection(sections);
+        boolean usesNewFormats = FormatSection.read(sections);
         List<Skip> unconfirmedSkips = SkipCodec.readSection(sections);
         byte[] rest =
                 sections.position() == 0 ? encoded : Arrays.copyOfRange(encoded, sections.position(), encoded.length);
@@ -77,6 +81,7 @@ public final class ReplicatedTables {
         ReplicatedTables tables = new ReplicatedTables(SessionTable.readFrom(in), NodeProcesses.readFrom(in));
         tables.commitMicros = commitMicros;
         tables.agreedRelease = agreedRelease;
+        tables.usesNewFormats = usesNewFormats;
         tables.unconfirmedSkips.addAll(unconfirmedSkips);
         tables.members = withMembers ? MemberTableCodec.read(rest) : null;
         return tables;
@@ -93,6 +98,7 @@ public final class ReplicatedTables {
             out.write(sections);
             CommitTimeSection.write(commitMicros, out);
             ReleaseCodec.writeSection(agreedRelease, out);
+            FormatSection.write(usesNewFormats, out);
             sessions.writeClientsTo(out);
         } catch (IOException impossible) {
             throw new IllegalStateException("a table in memory could not be written", impossible);
@@ -121,6 +127,7 @@ public final class ReplicatedTables {
         out.write(sections);
         CommitTimeSection.write(commitMicros, out);
         ReleaseCodec.writeSection(agreedRelease, out);
+        FormatSection.write(usesNewFormats, out);
         SkipCodec.writeSection(unconfirmedSkips, out);
         if (members != null) {
             MemberTableCodec.write(members, out);

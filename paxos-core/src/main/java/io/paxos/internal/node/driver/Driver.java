@@ -22,6 +22,7 @@ import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.driver.member.AutoJoin;
 import io.paxos.internal.node.driver.member.ChangeOutcome;
+import io.paxos.internal.node.driver.member.FormatSwitch;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.member.MemberSettings;
 import io.paxos.internal.node.driver.member.MembershipEdits;
@@ -527,6 +528,10 @@ public final class Driver {
 
     public MemberSettings settings() {
         return duties.settings();
+    }
+
+    public FormatSwitch formats() {
+        return duties.formats();
     }
 
     /** Returns the receiver of confirmations. Use it only within an iteration, or before the first. */

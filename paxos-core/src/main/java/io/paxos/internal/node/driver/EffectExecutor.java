@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,8 @@ public final class EffectExecutor {
     private final ReleaseQueue releaseQueue = new ReleaseQueue();
     private final ArrayDeque<Message> messagesToSelf = new ArrayDeque<>(1);
     private Consumer<NodeId> forwardListener = hop -> {};
+    private IntSupplier featureLevelSource = () -> 0;
+    private int featureLevel;
     private @Nullable EffectRouter owner;
     private boolean stopped;
 
@@ -81,6 +84,16 @@ public final class EffectExecutor {
     /** Sets the listener for the receiver of each {@link Message.Forward}. */
     public void setForwardListener(Consumer<NodeId> listener) {
         forwardListener = listener;
+    }
+
+    /** Sets the source of the feature level for a leader's batches. It is asked before each step. */
+    public void setFeatureLevelSource(IntSupplier source) {
+        featureLevelSource = source;
+    }
+
+    /** Returns whether a leader's next batch has the level of the new formats. */
+    public boolean proposesNewFormats() {
+        return featureLevelSource.getAsInt() != 0;
     }
 
     /** Processes the event, and then the core's messages to itself. */
@@ -128,6 +141,11 @@ public final class EffectExecutor {
         }
         if (time.hasCommitTime()) { // The clock is read after the arrival of every command that this step can propose.
             var unused = replica.step(new Event.TimestampIs(time.clock().timestampMicros()));
+        }
+        int level = featureLevelSource.getAsInt();
+        if (level != featureLevel) {
+            featureLevel = level;
+            var unused = replica.step(new Event.FeatureLevelIs(level));
         }
         Effects effects = replica.step(event);
         observer.onStep(self, event, effects);

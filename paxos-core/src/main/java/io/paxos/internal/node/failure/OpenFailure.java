@@ -21,6 +21,8 @@ public record OpenFailure(
         UNDONE,
         /** Like {@link #THROWN}, but the failure is known to be the command's fault. A replay undoes the command. */
         REPLAYABLE,
+        /** Like {@link #REPLAYABLE}, for a limit of the library. Any caller can cause that, so no policy applies. */
+        OVER_LIMIT,
         /** The replica has not made the call, because earlier processes have ended in it. */
         ENDED,
         /** The replica has not made the call, because it has promised that while it lagged. */

@@ -152,6 +152,10 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
         return agreedTimeMillis;
     }
 
+    public boolean usesNewFormats() {
+        return logApplier.usesNewFormats();
+    }
+
     public int agreedRelease() {
         return logApplier.agreedRelease();
     }

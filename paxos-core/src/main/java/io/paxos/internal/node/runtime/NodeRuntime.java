@@ -362,6 +362,11 @@ public final class NodeRuntime {
         inbox.put(driver -> driver.snapshots().keepForBackup(millis));
     }
 
+    /** Returns whether this node has applied the switch to the formats of version 0.7. */
+    public boolean usesNewFormats() {
+        return applyWorker.usesNewFormats();
+    }
+
     /** Returns the agreed release of the applied log. */
     public int agreedRelease() {
         return applyWorker.agreedRelease();

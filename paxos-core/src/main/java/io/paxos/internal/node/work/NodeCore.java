@@ -89,6 +89,7 @@ public final class NodeCore {
                         applier.state()::agreedRelease,
                         environment.limits()::shareAgreedRelease,
                         environment.releases());
+        driver.formats().connect(applier.state()::usesNewFormats, environment.hasPlacementSwitched());
         if (applier.state().application().keepsOldSnapshotFormats()) {
             driver.agreement().requireRise();
         }

@@ -5,6 +5,8 @@ import io.paxos.internal.base.admission.ReleaseMemory;
 import io.paxos.internal.node.time.NodeTime;
 import io.paxos.journal.Journal;
 import io.paxos.model.NodeId;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one start of a node may share with other nodes of its process. The node uses every environment alike.
@@ -14,6 +16,7 @@ import io.paxos.model.NodeId;
  * @param operatorCommand the command with which an operator changes the members; empty if no operator does that
  * @param idleCheckMillis the interval at which an idle journal checks that it still owns its directory
  * @param releases the last reports of the other members. A lone node stores them itself, and a host for its replicas
+ * @param hasPlacementSwitched whether the host's placement uses the new formats; null except for a group's replica
  */
 public record NodeEnvironment(
         String name,
@@ -23,10 +26,12 @@ public record NodeEnvironment(
         NodeTicks ticks,
         SharedLimits limits,
         NodeTime time,
-        ReleaseMemory releases) {
+        ReleaseMemory releases,
+        @Nullable BooleanSupplier hasPlacementSwitched) {
 
     public NodeEnvironment with(NodeTime other) {
-        return new NodeEnvironment(name, isAlone, operatorCommand, idleCheckMillis, ticks, limits, other, releases);
+        return new NodeEnvironment(
+                name, isAlone, operatorCommand, idleCheckMillis, ticks, limits, other, releases, hasPlacementSwitched);
     }
 
     /** Returns the environment of a lone node. */
@@ -49,6 +54,7 @@ public record NodeEnvironment(
                 ticks,
                 SharedLimits.NONE,
                 NodeTime.off(),
-                new ReleaseMemory());
+                new ReleaseMemory(),
+                null);
     }
 }

@@ -101,7 +101,7 @@ final class SlotWindow {
                 Math.min(shared.limits.inFlightSlotsMax(), scope.membership().alpha()));
         shared.expiry.onElected();
         // A no-op at the new ballot shows that the leader can get values chosen, even without commands.
-        recovered.put(nextSlot, Batch.noOp(timestamp).encode());
+        recovered.put(nextSlot, new Batch(0, timestamp, shared.batchFeatureLevel, List.of(Command.noOp())).encode());
         lastRecoverySlot = nextSlot;
         nextSlot++;
     }
@@ -186,7 +186,8 @@ final class SlotWindow {
     }
 
     private void propose(List<Command> commands, EffectsBuilder out) {
-        propose(new Batch(0, clock.takeTimestamp(nextSlot), 0, commands, shared.timestamps.take(nextSlot)), out);
+        int level = shared.batchFeatureLevel;
+        propose(new Batch(0, clock.takeTimestamp(nextSlot), level, commands, shared.timestamps.take(nextSlot)), out);
     }
 
     private void propose(Batch batch, EffectsBuilder out) {

@@ -75,6 +75,11 @@ record SimulatedHostedNode(HostCluster hosts, SimulatedCluster cluster, Simulate
     }
 
     @Override
+    public boolean usesNewFormats() {
+        return process.usesNewFormats();
+    }
+
+    @Override
     public @Nullable GroupRange range() {
         return process.ranges().range();
     }

@@ -599,6 +599,10 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         return rules.exchange();
     }
 
+    public boolean usesNewFormats() {
+        return workers.applier().state().usesNewFormats();
+    }
+
     public RangeKeeper ranges() {
         return rules.ranges();
     }

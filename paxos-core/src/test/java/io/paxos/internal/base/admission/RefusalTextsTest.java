@@ -12,14 +12,21 @@ class RefusalTextsTest {
 
     /** What released versions send and recognize. These literals must never change. */
     private static final Map<RefusalCause, String> RELEASED = Map.ofEntries(
-            Map.entry(RefusalCause.MISSING_RELEASE, "the command needs release 2 of the state machine; first upgrade [n3]"),
+            Map.entry(
+                    RefusalCause.MISSING_RELEASE,
+                    "the command needs release 2 of the state machine; first upgrade [n3]"),
             Map.entry(RefusalCause.UNKNOWN_FIELD, "the state machine does not know a field of the command: discount"),
-            Map.entry(RefusalCause.KEY_LOCKED, "a transaction has locked one of the command's keys for too long; try again, and see transaction list"),
-            Map.entry(RefusalCause.WITNESS_FULL, "a witness is full, because a full voter is down. See the health of the hosts"),
+            Map.entry(
+                    RefusalCause.KEY_LOCKED,
+                    "a transaction has locked one of the command's keys for too long; try again, and see transaction list"),
+            Map.entry(
+                    RefusalCause.WITNESS_FULL,
+                    "a witness is full, because a full voter is down. See the health of the hosts"),
             Map.entry(RefusalCause.NODE_REMOVED, "this node was removed from the cluster: use a current member"),
             Map.entry(RefusalCause.TRANSACTIONS_UNAVAILABLE, "transactions are unavailable: they are not enabled yet"),
             Map.entry(RefusalCause.COMMAND_TOO_LARGE, "command: 2000 bytes is outside the allowed range 0..959"),
-            Map.entry(RefusalCause.TRANSACTION_TOO_LARGE, "the transaction is too large: 9 bytes exceed the limit of 8"),
+            Map.entry(
+                    RefusalCause.TRANSACTION_TOO_LARGE, "the transaction is too large: 9 bytes exceed the limit of 8"),
             Map.entry(RefusalCause.GROUP_DENIED, "NOPERM user 'app' has no right in group 2, a read needs read"),
             Map.entry(RefusalCause.REPLICA_WAKING, "its replica is waking"),
             Map.entry(RefusalCause.OTHER, "the host has stopped"));

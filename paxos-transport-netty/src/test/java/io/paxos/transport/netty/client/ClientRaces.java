@@ -72,7 +72,8 @@ public enum ClientRaces implements Schedules.SampledRace {
             var step = new Schedules.Runs();
             client.close();
             // Without a delay, the step is queued in the same way as the start of a transaction.
-            client.runAgainst(() -> client.loop.transactions().port(command -> 0).schedule(0, step));
+            client.runAgainst(
+                    () -> client.loop.transactions().port(command -> 0).schedule(0, step));
             step.await(1);
         }
     };

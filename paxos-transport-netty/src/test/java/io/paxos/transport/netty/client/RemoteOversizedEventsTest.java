@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Outcome;
+import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
@@ -15,6 +16,8 @@ import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 import io.paxos.typed.Transition;
 import io.paxos.typed.ValueMachine;
+import java.io.DataInput;
+import java.io.IOException;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +37,22 @@ class RemoteOversizedEventsTest {
 
     private static StateMachine newWrapper() {
         StateMachine inner = newMachine();
-        return entry -> inner.apply(entry).clone();
+        return new StateMachine() {
+            @Override
+            public byte[] apply(Entry entry) {
+                return inner.apply(entry).clone();
+            }
+
+            @Override
+            public Snapshot snapshot() {
+                return inner.snapshot();
+            }
+
+            @Override
+            public void restore(DataInput in) throws IOException {
+                inner.restore(in);
+            }
+        };
     }
 
     private static Outcome oversizedOutcome(Supplier<StateMachine> machines) throws Exception {
@@ -52,12 +70,13 @@ class RemoteOversizedEventsTest {
     }
 
     @Test
-    void aClientLearnsTheCauseAndWhetherItsCommandIsUndone() throws Exception {
+    void aClientLearnsTheCauseWithAndWithoutAReplay() throws Exception {
         var refused = assertInstanceOf(Outcome.Refused.class, oversizedOutcome(RemoteOversizedEventsTest::newMachine));
-        var unknown = assertInstanceOf(Outcome.Unknown.class, oversizedOutcome(() -> newWrapper()));
+        var skipped = assertInstanceOf(Outcome.Refused.class, oversizedOutcome(() -> newWrapper()));
 
         assertEquals(Outcome.Reason.TOO_LARGE, refused.reason());
         assertTrue(refused.detail().contains("its events exceed 4194304 bytes"), refused.detail());
-        assertTrue(unknown.detail().contains("earlier changes and events stay"), unknown.detail());
+        assertEquals(Outcome.Reason.INVALID, skipped.reason());
+        assertTrue(skipped.detail().contains("above the limit of 4194304"), skipped.detail());
     }
 }

@@ -69,8 +69,12 @@ class SharedReleasesTest {
             assertLacksRelease(log.submitAll(List.of("ten"), TIMEOUT).get(0));
             assertThrows(InvalidCommandException.class, () -> log.submitAndWait("ten", TIMEOUT));
             for (var typed : List.of(
-                    log.execute("ten").join(), log.execute("ten", TIMEOUT).join(), log.executeAndWait("ten", TIMEOUT))) {
-                assertEquals(2, assertInstanceOf(Outcome.Refused.class, typed.outcome()).missingRelease());
+                    log.execute("ten").join(),
+                    log.execute("ten", TIMEOUT).join(),
+                    log.executeAndWait("ten", TIMEOUT))) {
+                assertEquals(
+                        2,
+                        assertInstanceOf(Outcome.Refused.class, typed.outcome()).missingRelease());
             }
             var results = log.submitAll(List.of("one", "ten", "one"));
 
@@ -108,8 +112,10 @@ class SharedReleasesTest {
                 PaxosClient client = clientOf(endpoint)) {
             var groups = NEW.on(client, command -> command);
 
-            var early = groups.transaction().add(1, "one").add(2, "ten").commit().join();
-            var allowed = groups.transaction().add(1, "ten").add(2, "one").commit().join();
+            var early =
+                    groups.transaction().add(1, "one").add(2, "ten").commit().join();
+            var allowed =
+                    groups.transaction().add(1, "ten").add(2, "one").commit().join();
 
             assertEquals(
                     2,

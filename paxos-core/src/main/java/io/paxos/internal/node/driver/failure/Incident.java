@@ -152,6 +152,9 @@ final class Incident {
         if (mayHaveUnknownMembers(members)) {
             reasons.add("the members have changed since, and a former one may have applied the command");
         }
+        if (open.cause() == OpenFailure.Cause.OVER_LIMIT) {
+            return reasons; // The same limit ends an undone part or refund without an operator too.
+        }
         if (failure.call().kind() == FailedCall.Kind.PART) {
             reasons.add("the command is part of a committed transaction, whose outcome becomes Broken");
         } else if (failure.call().kind() == FailedCall.Kind.REFUND) {

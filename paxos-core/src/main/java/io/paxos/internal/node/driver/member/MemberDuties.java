@@ -63,6 +63,7 @@ public final class MemberDuties {
     private final VoterSurvey survey;
     private final ReleaseAgreement agreement;
     private final MemberSettings settings;
+    private final FormatSwitch formats;
 
     private final long reportMillisMax;
 
@@ -104,6 +105,7 @@ public final class MemberDuties {
                 timing);
         this.members = new KnownMembers(parts, snapshots, divergenceDetector, reports, exchange, memberStates);
         this.settings = new MemberSettings(parts, members::others);
+        this.formats = new FormatSwitch(parts, members, settings);
         this.rivals = new RivalClusters(parts, members, timing);
         this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
         this.fetchingMembers = new FetchingMembers(timing.electionTimeoutMaxMillis());
@@ -133,6 +135,10 @@ public final class MemberDuties {
 
     public ReleaseAgreement agreement() {
         return agreement;
+    }
+
+    public FormatSwitch formats() {
+        return formats;
     }
 
     public ServiceJudge service() {
@@ -274,6 +280,7 @@ public final class MemberDuties {
             pollMemberStates(clock.iterationMillis());
         }
         agreement.endIteration(followsLog());
+        formats.endIteration();
     }
 
     private long comparisonMillis() {
@@ -283,8 +290,9 @@ public final class MemberDuties {
     /** See {@link TickPort.Timed}. */
     public long dueMillis(Set<NodeId> runningVoters) {
         long pollMillis = leaderMonitor.isKnown() ? memberStates.dueMillis(runningVoters) : Long.MAX_VALUE;
-        pollMillis =
-                agreement.isRiseDue() ? Math.min(pollMillis, clock.iterationMillis() + reportMillisMax) : pollMillis;
+        if (agreement.isRiseDue() || formats.isPending()) {
+            pollMillis = Math.min(pollMillis, clock.iterationMillis() + reportMillisMax);
+        }
         long statusMillis = reportsEndMillis > clock.iterationMillis() ? reportsEndMillis : Long.MAX_VALUE;
         return hasUrgentWork() ? 0 : Math.min(Math.min(pollMillis, statusMillis), comparisonMillis());
     }

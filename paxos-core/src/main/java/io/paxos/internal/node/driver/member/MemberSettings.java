@@ -30,6 +30,9 @@ public final class MemberSettings {
     /** No member can have a lower {@code batchBytesMax}. */
     private static final int BATCH_BYTES_MIN = 1_024;
 
+    /** The name by which a report shows that its sender knows the new formats. Older members ignore it. */
+    private static final String NEW_FORMATS = "featureLevel2";
+
     private final DriverParts parts;
     private final Supplier<List<NodeId>> others;
     private final CommandLimit ownLimit;
@@ -60,7 +63,15 @@ public final class MemberSettings {
 
     /** Begins the comparison with this node's values. */
     public void declare(Map<String, String> values) {
-        own = values;
+        var all = new TreeMap<>(values);
+        all.put(NEW_FORMATS, "known");
+        own = all;
+    }
+
+    /** Returns whether the member's current process has yet to report the new formats. False before a comparison. */
+    boolean mayBeOlder(NodeId node) {
+        Settings report = reports.get(node);
+        return own != null && (report == null || !report.values().containsKey(NEW_FORMATS));
     }
 
     public List<SettingDifference> differences() {

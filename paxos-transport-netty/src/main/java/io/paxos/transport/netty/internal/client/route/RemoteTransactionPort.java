@@ -122,7 +122,8 @@ record RemoteTransactionPort(
 
     private void addRequirementsOf(Part part) {
         for (byte[] command : part.commands()) {
-            int release = Math.max(declared.applyAsInt(command), settings.requiredRelease().applyAsInt(command));
+            int release = Math.max(
+                    declared.applyAsInt(command), settings.requiredRelease().applyAsInt(command));
             if (release > 1) {
                 requirements.add(new Requirement(release).bindTo(Objects.requireNonNull(calls.use(part.group()))));
             }

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.member;
+
+import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.message.FrameCodec;
+import io.paxos.model.Batch;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a leader switches its log to the formats of version 0.7. The <em>switch</em> is the first slot whose
+ * batch has {@link Batch#NEW_FORMATS_LEVEL}. It needs no slot of its own, and already holds for the commands of that
+ * slot. Used only by the driver's thread.
+ *
+ * <pre>
+ *   one log, or the placement ── every member is known to run this version ──▶ switched
+ *   a group ──────────────────── the placement has switched, and the group has its next slot ──▶ switched
+ * </pre>
+ *
+ * <p>Every host is a member of the placement. So a group waits for all hosts, to any of which its replicas may move.
+ *
+ * <p>Safety never depends on this class, because an older replica stops at the switch. A wrong decision would stop that
+ * replica, and end the rollback too early.
+ */
+public final class FormatSwitch {
+    private final DriverParts parts;
+    private final KnownMembers members;
+    private final MemberSettings settings;
+
+    private BooleanSupplier isApplied = () -> false;
+
+    /** Null unless this node is the replica of a group. */
+    private @Nullable BooleanSupplier hasPlacementSwitched;
+
+    FormatSwitch(DriverParts parts, KnownMembers members, MemberSettings settings) {
+        this.parts = parts;
+        this.members = members;
+        this.settings = settings;
+    }
+
+    /**
+     * Call this before the first iteration.
+     *
+     * @param ofLog returns whether this node has applied the switch
+     * @param ofPlacement returns the same for the host's placement; null unless this node is the replica of a group
+     */
+    public void connect(BooleanSupplier ofLog, @Nullable BooleanSupplier ofPlacement) {
+        isApplied = ofLog;
+        hasPlacementSwitched = ofPlacement;
+        parts.core.setFeatureLevelSource(() -> isApplied.getAsBoolean() || maySwitch() ? Batch.NEW_FORMATS_LEVEL : 0);
+    }
+
+    private boolean maySwitch() {
+        if (hasPlacementSwitched != null) {
+            return hasPlacementSwitched.getAsBoolean();
+        }
+        List<NodeId> others = members.others();
+        for (int i = 0; i < others.size(); i++) { // Each step of a mixed cluster passes here.
+            if (!runsThisVersion(others.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * The version of a connection alone proves too little. An unreachable member may have been rolled back since, and a
+     * custom transport may state its own version for each peer. But a new log has no reports yet, and no rollback.
+     */
+    private boolean runsThisVersion(NodeId node) {
+        return parts.ports.frameVersion(node) >= FrameCodec.NEW_FORMATS_VERSION
+                && (parts.feed.knownChosen() == 0 || (parts.ports.isReachable(node) && !settings.mayBeOlder(node)));
+    }
+
+    /** Returns whether this node leads a log that must switch even without a command. */
+    boolean isPending() {
+        return hasPlacementSwitched == null && parts.leaderMonitor.isSelfLeading() && !isApplied.getAsBoolean();
+    }
+
+    /** Gives an idle log the slot for its switch. */
+    void endIteration() {
+        boolean isIdle = parts.feed.applied() == parts.feed.knownChosen();
+        if (isPending() && isIdle && parts.replica.isRecoveredLeader() && parts.core.proposesNewFormats()) {
+            parts.session.submitTick();
+        }
+    }
+}
