@@ -13,6 +13,7 @@ import io.paxos.internal.base.jvm.UsedMachines;
 import io.paxos.model.NodeId;
 import io.paxos.tables.TableMachine;
 import io.paxos.transport.InProcessNetwork;
+import io.paxos.typed.ValueMachine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ import java.util.stream.Stream;
  * accept one from an earlier start. One thread at a time may change the cluster.
  *
  * <p>With a {@link TableMachine}, the function of each update runs at least twice, which reveals its side effects.
+ * With a {@link ValueMachine}, a command fails if its step modifies the state, or returns one that JSON would change.
  *
  * @param <M> the state machine
  */
@@ -180,6 +182,9 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
         }
         if (machine instanceof TableMachine tables) {
             tables.runFunctionsTwice();
+        }
+        if (machine instanceof ValueMachine<?, ?, ?, ?, ?> values) {
+            values.useInTest();
         }
         PaxosNode node = builder.start();
         started.put(id, new StartedNode<>(node, machine));

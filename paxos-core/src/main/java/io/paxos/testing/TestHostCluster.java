@@ -15,6 +15,7 @@ import io.paxos.StateMachine;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.Transport;
+import io.paxos.typed.ValueMachine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -185,6 +186,13 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
         return start(number, releases.getOrDefault(number, machines), more);
     }
 
+    private M prepare(M machine) {
+        if (machine instanceof ValueMachine<?, ?, ?, ?, ?> values) {
+            values.useInTest();
+        }
+        return machine;
+    }
+
     /** Like {@link #start(int)}, with state machines and further settings for this start only. */
     public PaxosHost<M> start(int number, IntFunction<? extends M> factory, Consumer<HostBuilder<M>> more) {
         NodeId id = new NodeId(number);
@@ -194,7 +202,7 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
             stop(host(number)); // A host that has failed may still hold its directory.
         }
         Transport transport = links.connect(id);
-        HostBuilder<M> builder = PaxosHost.<M>builder(factory::apply)
+        HostBuilder<M> builder = PaxosHost.<M>builder(group -> prepare(factory.apply(group)))
                 .cluster("test")
                 .node(id)
                 .hosts(firstHosts.contains(id) ? firstHosts : contacts())

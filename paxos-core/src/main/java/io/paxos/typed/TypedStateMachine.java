@@ -202,6 +202,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
 
     @Override
     public final byte[] apply(Entry entry) {
+        beforeDecoding(entry);
         C command;
         try {
             command = codecs.commands().decode(entry.command());
@@ -210,6 +211,9 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
         }
         return executeAndEncode(command, entry);
     }
+
+    /** Lets a subclass keep the entry, whose bytes the decoder may change. */
+    void beforeDecoding(Entry entry) {}
 
     /** A subclass that undoes failed commands overrides this, because the codec of the result can throw too. */
     byte[] executeAndEncode(C command, Entry entry) {

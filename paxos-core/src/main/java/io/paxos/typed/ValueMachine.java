@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  *         (total, amount) -> new Transition<>(total + amount, total + amount));
  * }</pre>
  *
- * <p>Never modify a state, because another thread may be writing it to a snapshot. A copy per command suits states of
- * some thousand entries. For more, call {@link #perKey}, or extend {@link TypedStateMachine}.
+ * <p>Never modify a state, because another thread may be writing it to a snapshot. {@code TestCluster} and
+ * {@code StateMachineCheck} fail a command whose step does that, and a node warns of it. A copy per command suits
+ * states of some thousand entries. For more, call {@link #perKey}, or extend {@link TypedStateMachine}.
  *
  * <p>The heap must be four times the state, or three times if the state's codec {@linkplain Codec#ofStreams streams}.
  * The node's health warns when the state approaches that limit.
@@ -53,6 +55,9 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     /**
      * A deterministic function that applies one command. If it throws on all voters, the state stays unchanged, and
      * the sender gets an {@link io.paxos.InvalidCommandException} with the text of the exception.
+     *
+     * <p>That holds even if the step has modified its input, because the machine then rebuilds the state from earlier
+     * commands. So a step may run more than once for a command, and must have no side effects.
      *
      * @param <S> the state
      * @param <C> commands
@@ -83,6 +88,10 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
             return transition;
         }
 
+        S stateAfter(S state, Entry entry) {
+            return step.apply(state, codecs.commands().decode(entry.command()), entry).state();
+        }
+
         Optional<R> refusalIn(Transition<S, R> transition) {
             return Optional.of(transition.result()).filter(result -> refusals != null && refusals.test(result));
         }
@@ -99,6 +108,9 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     private final Consumer<? super C> commandCheck;
     private final Releases<S, C> releases;
     private final ValueSnapshots<S> snapshots;
+    private final StateBytes<S> bytes;
+    private final RecentState<S> recent;
+    private final StepCheck<S> stepCheck;
     private volatile S state;
 
     /** The state that a read of the past sees. Other threads must see the present one meanwhile. */
@@ -117,6 +129,9 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         this.commandCheck = Objects.requireNonNull(commandCheck, "check");
         this.releases = releases;
         this.snapshots = new ValueSnapshots<>(definition.states);
+        this.bytes = new StateBytes<>(definition.states, snapshots);
+        this.recent = new RecentState<>(bytes, definition::stateAfter);
+        this.stepCheck = new StepCheck<>(bytes);
         this.state = definition.initial;
     }
 
@@ -277,9 +292,38 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         };
     }
 
+    /** Makes a command fail if its step modifies the state, or returns one that no snapshot can hold. */
+    @Internal
+    public void useInTest() {
+        stepCheck.useInTest();
+    }
+
+    /** Other machines may share the initial value. So a step meets that value only after it has left a copy alone. */
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    void beforeDecoding(Entry entry) {
+        if (state == definition.initial
+                && (stepCheck.hasFoundModification()
+                        || (stepCheck.checksCommand(state)
+                                && stepCheck.modifiesCopy(
+                                        state, copy -> definition.stateAfter(copy, RecentState.copyOf(entry)))))) {
+            state = copyIfModified(state);
+        }
+        recent.beforeCommand(state, entry);
+    }
+
+    /** Returns a state that no later step modifies, if the step is known to do that. */
+    private S copyIfModified(S original) {
+        S copy = stepCheck.hasFoundModification() && bytes.fitsIntoHeap(original) ? bytes.copyOf(original) : null;
+        return copy == null ? original : copy;
+    }
+
     @Override
     protected R execute(C command, Entry entry) {
-        Transition<S, R> transition = definition.apply(state, command, entry);
+        S input = state;
+        Transition<S, R> transition = stepCheck.checksCommand(input)
+                ? stepCheck.run(input, () -> definition.apply(input, command, entry))
+                : definition.apply(input, command, entry);
         state = transition.state();
         return transition.result();
     }
@@ -291,9 +335,27 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
             return super.executeAndEncode(command, entry);
         } catch (Throwable thrown) {
             state = before;
-            EmittedEvents.markUndone(entry.events(), this, thrown);
+            if (thrown instanceof OutOfMemoryError || undoModifications() || !canReplay()) {
+                EmittedEvents.markUndone(entry.events(), this, thrown);
+            } else {
+                EmittedEvents.markUndoByReplay(entry.events(), this, thrown);
+            }
             throw thrown;
         }
+    }
+
+    /** Returns false if the state may still hold a change of the failed step. */
+    private boolean undoModifications() {
+        S undone = ImmutableTypes.include(state) ? state : recent.undoLastCommand(state);
+        if (undone != null) {
+            state = undone;
+        }
+        return undone != null;
+    }
+
+    /** A replay may begin with a snapshot of the initial value. If the codec fails at that, the node would stop. */
+    private boolean canReplay() {
+        return !bytes.isSmall(definition.initial) || bytes.copyOf(definition.initial) != null;
     }
 
     @Override
@@ -309,16 +371,23 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
 
     @Override
     public Optional<String> checkTogether(List<C> commands) {
-        AtomicReference<S> tried = new AtomicReference<>(state);
+        if (stepCheck.trialModifiesCopy(state, copy -> tryFrom(() -> copy, commands)) && stepCheck.isTest()) {
+            return Optional.of(StepCheck.MODIFIES_INPUT);
+        }
+        return tryFrom(() -> copyIfModified(state), commands);
+    }
+
+    private Optional<String> tryFrom(Supplier<S> start, List<C> commands) {
+        AtomicReference<@Nullable S> tried = new AtomicReference<>();
         return tryInOrder(
                 commands,
                 (command, entry) -> {
-                    S before = Objects.requireNonNull(tried.get());
+                    S before = Objects.requireNonNullElseGet(tried.get(), start);
                     Transition<S, R> transition = definition.step.apply(before, command, entry);
                     tried.set(transition.state());
                     return definition.refusalIn(transition);
                 },
-                () -> tried.set(state));
+                () -> tried.set(null));
     }
 
     @Override
@@ -339,17 +408,18 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     /** The snapshot fails if the codec cannot decode its own output. The node then keeps its log, and loses nothing. */
     @Override
     public Snapshot snapshot() {
-        return snapshots.capture(state, null);
+        return snapshots.capture(copyIfModified(state), null);
     }
 
     @Override
     public Snapshot snapshot(int agreedRelease) {
         Function<? super S, byte[]> oldFormat = releases.oldFormats.apply(agreedRelease);
-        return oldFormat == null ? super.snapshot(agreedRelease) : snapshots.capture(state, oldFormat);
+        return oldFormat == null ? super.snapshot(agreedRelease) : snapshots.capture(copyIfModified(state), oldFormat);
     }
 
     @Override
     public void restore(DataInput in) throws IOException {
+        recent.discard();
         state = snapshots.restore(in);
     }
 

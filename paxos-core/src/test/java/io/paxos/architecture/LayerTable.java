@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  *   <li>{@code host.link} uses {@code node.driver} to read the state of each replica.
  *   <li>{@code host.relay} uses {@code node.apply} and {@code node.work} for the values of reads and pages.
  *   <li>{@code tables.runtime} uses {@code node.callback}, so that a blocked callback delays no other update.
- *   <li>{@code testing} uses {@code tables} to run each function twice.
+ *   <li>{@code testing} uses {@code tables} to run each function twice, and {@code typed} to check each step.
  *   <li>{@code testing} uses {@code facade} for the hidden members of the API types, and {@code storage} to delete
  *       directories.
  * </ul>
@@ -130,7 +130,7 @@ final class LayerTable {
         row("tables.codec", "base base.jvm typed");
         row("tables.runtime", API, "model node.callback tables.state tables.batch");
         row("tables", API, "base model typed tables.state tables.batch tables.codec tables.runtime");
-        row("testing", API, "base base.jvm model storage transport facade tables");
+        row("testing", API, "base base.jvm model storage transport facade tables typed");
 
         // No other row may use these, because their libraries can be absent at run time.
         row("micrometer", API, "base.jvm model facade");

@@ -85,6 +85,12 @@ final class RecoveryMutants {
                 Mutant.of("part-counts-as-undone", "C1", "a transaction's part is resumed like an ordinary command")
                         .in("CurrentSlot", " && kind == FailedCall.Kind.COMMAND", "")
                         .caughtBy("LockedPartTest#aPartThatThrowsNeverCountsAsUndone", SCRIPTED),
+                Mutant.of("modified-state-stays", "C1", "a failed step keeps what it has modified in its input")
+                        .in("RecentState", "? input : rebuilt", "? input : input")
+                        .caughtBy("ModifiedStateTest#aFailedCommandIsUndoneAfterAnyNumberOfCommands", SCRIPTED),
+                Mutant.of("large-state-needs-no-replay", "C1", "a large state counts as undone without a replay")
+                        .in("ValueMachine", "return undone != null;", "return true;")
+                        .caughtBy("ModifiedStateTest#aLargeStateIsUndoneByAReplay", SCRIPTED),
                 Mutant.of("hang-needs-no-force", "C1", "a command that has hung is skipped without force")
                         .in("FailureMemory", "cause != Cause.ENDED && ", "")
                         .caughtBy("FailureKeeperTest#aCommandInWhichProcessesHaveEndedNeverCountsAsNew", SCRIPTED),

@@ -31,6 +31,7 @@ public record CommandScript<I>(List<I> inputs, List<ScriptedCommand> commands, M
             CheckSubject<?> subject, Workload<?, I, O> workload, long seed, long firstOperation, int count) {
         GuardedMachine validator = subject.newMachine();
         GuardedMachine machine = subject.newMachine();
+        machine.checkSteps();
         SplittableRandom random = new SplittableRandom(seed);
         Map<Integer, @Nullable O> lastAnswers = new HashMap<>();
         CommandScript<I> script = new CommandScript<>(new ArrayList<>(), new ArrayList<>(), new MachineOutputs());

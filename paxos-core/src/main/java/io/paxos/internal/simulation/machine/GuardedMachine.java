@@ -19,6 +19,7 @@ import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.simulation.StateMachineCheck;
 import io.paxos.typed.Codec;
+import io.paxos.typed.ValueMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -55,6 +56,13 @@ public final class GuardedMachine {
         this.machine = machine;
         this.stateBytes = stateBytes;
         agreeOn(release());
+    }
+
+    /** Makes {@link #apply} fail if the step of a {@link ValueMachine} breaks a rule for its state. */
+    void checkSteps() {
+        if (machine instanceof ValueMachine<?, ?, ?, ?, ?> values) {
+            values.useInTest();
+        }
     }
 
     int release() {
