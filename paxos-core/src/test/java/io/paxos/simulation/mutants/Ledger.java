@@ -59,6 +59,7 @@ final class Ledger {
         all.addAll(MembershipMutants.all());
         all.addAll(SkipMutants.all());
         all.addAll(RecoveryMutants.all());
+        all.addAll(SwitchMutants.all());
         return all;
     }
 }

@@ -111,6 +111,10 @@ class DormantHostsIT {
     void version040ServesDormantReplicasAndItsStaleTableDoesNoHarm() throws Exception {
         String released = classPathOf(Release.FOURTH);
         try (CounterHosts hosts = new CounterHosts(home, home)) {
+            // n3 is not upgraded, so that the rollback stays possible.
+            hosts.startStopped(classPathOf(Release.SIXTH), DORMANT_AFTER_MILLIS);
+            hosts.stop(1);
+            hosts.stop(2);
             hosts.startStopped(CLASS_PATH, DORMANT_AFTER_MILLIS);
             writeOnce(hosts, IntStream.rangeClosed(1, GROUPS));
             awaitDormant(hosts, GROUPS);

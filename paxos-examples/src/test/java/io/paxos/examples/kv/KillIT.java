@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +49,7 @@ class KillIT {
     @Test
     @Tag("slow")
     void groupsThatShareForcesSurviveAPowerLoss() {
-        withBusyGroups((disk, operator, clients) -> {
+        withBusyGroups(cluster -> hosts().forEach(host -> cluster.start(host, GROUPS)), (disk, operator, clients) -> {
             operator.run("backup --data ~/n1 --to ~/all --server @1").assertSucceeded();
             operator.run("journal settle ~/n1").assertFailed(1, "has it open");
             killWhileSharing(operator, clients);
@@ -66,7 +67,13 @@ class KillIT {
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void groupsSurviveRepeatedCrashesAndRollBackOnceSettled() throws IOException {
         List<String> released = ReleasedServer.program(Release.THIRD);
-        withBusyGroups((disk, operator, clients) -> {
+        List<String> lastRelease = ReleasedServer.program(Release.SIXTH);
+        Consumer<KvCluster> startMixed = cluster -> { // The upgrade of n3 would end the rollback.
+            cluster.start(0, GROUPS);
+            cluster.start(1, GROUPS);
+            cluster.start(2, lastRelease, GROUPS);
+        };
+        withBusyGroups(startMixed, (disk, operator, clients) -> {
             KvCluster cluster = operator.cluster();
             for (int round = 0; round < 3; round++) {
                 writeUntilCheckpoint(operator, round == 1);
@@ -74,7 +81,7 @@ class KillIT {
                 if (round > 0) {
                     disk.losePower();
                 }
-                hosts().forEach(host -> cluster.start(host, GROUPS));
+                startMixed.accept(cluster);
                 hosts().forEach(cluster::awaitReady);
             }
             killWhileSharing(operator, clients);
@@ -111,13 +118,20 @@ class KillIT {
     }
 
     /** The three hosts share one disk, so they lose their power together. */
-    private void withBusyGroups(Crashes crashes) {
+    private void withBusyGroups(Consumer<KvCluster> start, Crashes crashes) {
         Path mounted = home.resolve("disk");
         try (LoopDisk disk = LoopDisk.mountWithCacheOrSkip(mounted, 4L << 30);
-                KvCluster cluster = KvCluster.start(mounted, GROUPS);
-                CountingClients first = CountingClients.start(cluster, "{b}");
+                KvCluster cluster = new KvCluster(mounted)) {
+            start.accept(cluster);
+            hosts().forEach(cluster::awaitReady);
+            runUnderLoad(disk, new GroupOperator(cluster, mounted), crashes);
+        }
+    }
+
+    private static void runUnderLoad(LoopDisk disk, GroupOperator operator, Crashes crashes) {
+        KvCluster cluster = operator.cluster();
+        try (CountingClients first = CountingClients.start(cluster, "{b}");
                 CountingClients second = CountingClients.start(cluster, "{a}")) {
-            var operator = new GroupOperator(cluster, mounted);
             List<CountingClients> clients = List.of(first, second);
             awaitSharing(operator, clients);
             crashes.run(disk, operator, clients);

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Upgrades a cluster of each release node by node under load, and rolls the upgrade back. */
+/** Upgrades a cluster of each release node by node under load, after a rollback before the last node. */
 @Tag("upgrade")
 class MixedClusterIT {
 
@@ -50,14 +51,12 @@ class MixedClusterIT {
             IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
             try (CountingClients clients = CountingClients.start(cluster, "MixedClusterIT")) {
                 clients.awaitProgress();
-                for (IntConsumer start : List.of(startCurrent, startReleased)) {
-                    for (int node = 0; node < KvCluster.NODES; node++) {
-                        replace(cluster, clients, node, start, hasStore(release, node));
-                        if (start == startCurrent && node == 1) {
-                            tryToChangeMembers(cluster, clients, release);
-                        }
-                    }
-                }
+                ObjIntConsumer<IntConsumer> replaceFirst = (start, nodes) -> IntStream.range(0, nodes)
+                        .forEach(node -> replace(cluster, clients, node, start, hasStore(release, node)));
+                replaceFirst.accept(startCurrent, KvCluster.NODES - 1);
+                tryToChangeMembers(cluster, clients, release);
+                replaceFirst.accept(startReleased, KvCluster.NODES - 1);
+                replaceFirst.accept(startCurrent, KvCluster.NODES);
                 clients.stopAndCheck();
             }
         }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Upgrades the hosts of each release with groups one by one under load, and rolls the upgrade back. */
+/** Upgrades the hosts of each release with groups one by one under load, after a rollback before the last host. */
 @Tag("upgrade")
 class MixedHostsIT {
 
@@ -40,16 +41,15 @@ class MixedHostsIT {
             try (CountingClients first = CountingClients.start(cluster, "{b}");
                     CountingClients second = CountingClients.start(cluster, "{a}")) {
                 List<CountingClients> clients = List.of(first, second);
-                for (IntConsumer start : List.of(startCurrent, startReleased)) {
-                    for (int host = 0; host < KvCluster.NODES; host++) {
-                        replace(operator, clients, host, start);
-                        if (start == startCurrent && host == 1) {
-                            moveReplicasAndBack(operator, clients);
-                        }
-                    }
-                }
+                ObjIntConsumer<IntConsumer> replaceFirst = (start, hosts) ->
+                        IntStream.range(0, hosts).forEach(host -> replace(operator, clients, host, start));
+                replaceFirst.accept(startCurrent, KvCluster.NODES - 1);
+                moveReplicasAndBack(operator, clients);
+                replaceFirst.accept(startReleased, KvCluster.NODES - 1);
                 // The release must still change the placement that this build has written.
                 operator.run("group unpin 1 --server @1").assertSucceeded();
+                awaitHealthy(operator);
+                replaceFirst.accept(startCurrent, KvCluster.NODES);
                 clients.forEach(CountingClients::awaitProgress);
                 awaitHealthy(operator);
                 clients.forEach(CountingClients::stopAndCheck);

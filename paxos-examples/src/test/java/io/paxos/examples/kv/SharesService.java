@@ -4,12 +4,16 @@ package io.paxos.examples.kv;
 import io.paxos.FailedCommand;
 import io.paxos.NodeBuilder;
 import io.paxos.PaxosNode;
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.model.Entry;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 import io.paxos.typed.Transition;
 import io.paxos.typed.ValueMachine;
+import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +29,34 @@ final class SharesService {
 
     private SharesService() {}
 
-    /** Takes {@code ID DIRECTORY PEERS CLIENT_PORT}, and optionally {@code wait} or {@code corrected}. */
+    /** Adds 1 before its event, and 100 after it. The event of the command 0 is half of an emoji. */
+    private static final class TwoSteps implements StateMachine {
+        private long total;
+
+        @Override
+        public byte[] apply(Entry entry) {
+            total++;
+            entry.emit(Codec.STRING.encode(Codec.LONG.decode(entry.command()) == 0 ? "\ud83d" : "whole"));
+            total += 100;
+            return Codec.LONG.encode(total);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long captured = total;
+            return out -> out.writeLong(captured);
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            total = in.readLong();
+        }
+    }
+
+    /**
+     * Takes {@code ID DIRECTORY PEERS CLIENT_PORT}, and optionally {@code wait}, {@code corrected} or
+     * {@code two-steps}. With {@code snapshot}, it takes one before it ends.
+     */
     @SuppressWarnings("try") // The port only has to stay open.
     public static void main(String[] arguments) throws IOException {
         boolean isCorrected = List.of(arguments).contains("corrected");
@@ -41,6 +72,9 @@ final class SharesService {
                     long next = total + (isCorrected && divisor == 0 ? SHARE_OF_ZERO : 1 / divisor);
                     return new Transition<>(next, next);
                 }));
+        if (List.of(arguments).contains("two-steps")) {
+            builder.stateMachine(new TwoSteps());
+        }
         if (List.of(arguments).contains("wait")) {
             builder.onFailedCommand(FailedCommand.Policy.WAIT);
         }
@@ -49,6 +83,9 @@ final class SharesService {
                         .gateway(node.clients())
                         .start()) {
             System.in.readAllBytes();
+            if (List.of(arguments).contains("snapshot")) {
+                node.snapshot().join();
+            }
         }
     }
 }

@@ -64,7 +64,7 @@ class TransactionUpgradeIT {
     @Test
     void aMixedClusterCommitsAfterEachStepOfTheUpgrade() throws IOException {
         try (KvCluster cluster = new KvCluster(home)) {
-            startAndUpgrade(new GroupOperator(cluster, home), Release.FOURTH);
+            startAndUpgrade(new GroupOperator(cluster, home), Release.FOURTH, KvCluster.NODES);
         }
     }
 
@@ -74,20 +74,21 @@ class TransactionUpgradeIT {
     void aMixedClusterCommitsAfterEachStepOfTheUpgradeAndOfItsRollback(Release release) throws IOException {
         try (KvCluster cluster = new KvCluster(home)) {
             GroupOperator operator = new GroupOperator(cluster, home);
-            startAndUpgrade(operator, release);
-            replaceEachHost(operator, host -> cluster.embed(host, release, REPLICATED));
+            startAndUpgrade(operator, release, KvCluster.NODES - 1);
+            replaceHosts(operator, KvCluster.NODES - 1, host -> cluster.embed(host, release, REPLICATED));
+            replaceHosts(operator, KvCluster.NODES, host -> cluster.embed(host, REPLICATED));
         }
     }
 
-    private void startAndUpgrade(GroupOperator operator, Release release) throws IOException {
+    private void startAndUpgrade(GroupOperator operator, Release release, int hosts) throws IOException {
         KvCluster cluster = operator.cluster();
         IntStream.range(0, KvCluster.NODES).forEach(host -> cluster.embed(host, release, REPLICATED));
         payThroughEachHost(operator);
-        replaceEachHost(operator, host -> cluster.embed(host, REPLICATED));
+        replaceHosts(operator, hosts, host -> cluster.embed(host, REPLICATED));
     }
 
-    private void replaceEachHost(GroupOperator operator, IntConsumer start) throws IOException {
-        for (int host = 0; host < KvCluster.NODES; host++) {
+    private void replaceHosts(GroupOperator operator, int hosts, IntConsumer start) throws IOException {
+        for (int host = 0; host < hosts; host++) {
             operator.cluster().stop(host);
             start.accept(host);
             payThroughEachHost(operator);

@@ -13,8 +13,12 @@ import io.paxos.typed.Codec;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -26,12 +30,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Exceptions in a {@code ValueMachine} in an upgrade from 0.5.0, through a {@code kill -9}, and after a rollback. */
+/** Failed commands in an upgrade, through a {@code kill -9}, and after a rollback. */
 @Tag("slow")
 @Tag("upgrade")
 @Timeout(300)
 class UndoneCommandUpgradeIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private static final String CURRENT = System.getProperty("java.class.path");
+    private static final String TWO_STEPS = "two-steps";
 
     /** More than fit into the one file that 0.5.0 reads. */
     private static final int MANY_SKIPS = 300;
@@ -51,26 +58,29 @@ class UndoneCommandUpgradeIT {
                 .forEach(process -> process.destroyForcibly().onExit().join());
     }
 
+    private static String classPathOf(Release release) throws IOException {
+        return ReleasedServer.classPath(release) + File.pathSeparator + Path.of("target", "test-classes");
+    }
+
+    /** n3 never gets this build, so that the rollback stays possible. */
     @Test
     void eachExceptionCostsOneRequestAndStaysWithoutEffect() throws Exception {
-        String current = System.getProperty("java.class.path");
-        String released =
-                ReleasedServer.classPath(Release.FIFTH) + File.pathSeparator + Path.of("target", "test-classes");
-        start(0, current, "");
-        start(1, current, "");
+        String released = classPathOf(Release.FIFTH);
+        start(0, CURRENT, "");
+        start(1, CURRENT, "");
         start(2, released, "wait");
         sendPairs(0, 3);
 
         stop(2);
-        start(2, current, "");
+        start(2, classPathOf(Release.SIXTH), "");
         sendPairs(2, MANY_SKIPS);
 
         if (OS.LINUX.isCurrentOs()) { // Elsewhere, a member that was killed needs a forced skip.
-            processes[2].destroyForcibly().onExit().join();
+            processes[1].destroyForcibly().onExit().join();
             try (PaxosClient client = connect(0)) {
                 var failing = client.execute(Codec.LONG.encode(0L), TIMEOUT);
                 KvCluster.await("n1 fails", () -> hasFailedCommand(0));
-                start(2, current, "");
+                start(1, CURRENT, "");
                 assertInstanceOf(Outcome.Refused.class, failing.join());
             }
         }
@@ -83,6 +93,69 @@ class UndoneCommandUpgradeIT {
             start(i, released, "corrected");
             sendGood(i);
         }
+    }
+
+    @Test
+    void halfOfACommandStaysUntilTheLastMemberIsUpgraded() throws Exception {
+        String released = classPathOf(Release.SIXTH);
+        for (int i = 0; i < 3; i++) {
+            start(i, released, TWO_STEPS);
+        }
+        sendHalfEmoji(0, Outcome.Unknown.class, 102);
+
+        restart(0, CURRENT, TWO_STEPS, "snapshot");
+        restart(1, CURRENT, TWO_STEPS);
+        sendHalfEmoji(0, Outcome.Unknown.class, 204);
+        restart(0, released, TWO_STEPS);
+        sendHalfEmoji(0, Outcome.Unknown.class, 306);
+        restart(0, CURRENT, TWO_STEPS, "snapshot");
+        sendHalfEmoji(2, Outcome.Unknown.class, 408);
+
+        restart(2, CURRENT, TWO_STEPS);
+        KvCluster.await("the switch", () -> IntStream.range(0, 3).allMatch(this::hasSwitched));
+        for (int i = 0; i < 3; i++) {
+            sendHalfEmoji(i, Outcome.Refused.class, 509 + 101 * i);
+        }
+
+        assertRefusesRollback(0, released, "level 21 is unknown to this version");
+        sendHalfEmoji(0, Outcome.Refused.class, 812);
+        assertRefusesRollback(1, released, "at feature level 2 is unknown to this version");
+        sendHalfEmoji(1, Outcome.Refused.class, 913);
+    }
+
+    private void assertRefusesRollback(int index, String released, String message) throws Exception {
+        stop(index);
+        start(index, released, TWO_STEPS);
+        KvCluster.await(message, () -> logOf(index).contains(message));
+        processes[index].getOutputStream().close();
+        processes[index].waitFor();
+        start(index, CURRENT, TWO_STEPS);
+    }
+
+    private boolean hasSwitched(int index) {
+        return logOf(index).contains("the log uses the formats of version 0.7");
+    }
+
+    private String logOf(int index) {
+        try {
+            return Files.readString(root.resolve("n" + (index + 1) + ".log"), StandardCharsets.ISO_8859_1);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    /** Also sends a good command, whose result is the total. */
+    private void sendHalfEmoji(int index, Class<? extends Outcome> outcome, long expectedTotal) {
+        try (PaxosClient client = connect(index)) {
+            assertInstanceOf(outcome, client.executeAndWait(Codec.LONG.encode(0L), TIMEOUT));
+            assertEquals(expectedTotal, Codec.LONG.decode(client.submitAndWait(Codec.LONG.encode(1L), TIMEOUT)));
+        }
+    }
+
+    private void restart(int index, String classPath, String... options) throws IOException, InterruptedException {
+        stop(index);
+        start(index, classPath, options);
+        connect(index).close();
     }
 
     private boolean hasFailedCommand(int index) {
@@ -121,12 +194,12 @@ class UndoneCommandUpgradeIT {
         assertEquals(0, processes[index].waitFor());
     }
 
-    private void start(int index, String classPath, String option) throws IOException {
+    private void start(int index, String classPath, String... options) throws IOException {
         String name = "n" + (index + 1);
         String peers = IntStream.range(0, 3)
                 .mapToObj(i -> "n" + (i + 1) + "=127.0.0.1:" + memberPorts[i])
                 .collect(Collectors.joining(","));
-        processes[index] = new ProcessBuilder(
+        List<String> command = new ArrayList<>(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
@@ -137,8 +210,9 @@ class UndoneCommandUpgradeIT {
                         name,
                         root.resolve(name).toString(),
                         peers,
-                        Integer.toString(clientPorts[index]),
-                        option)
+                        Integer.toString(clientPorts[index])));
+        command.addAll(List.of(options));
+        processes[index] = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         root.resolve(name + ".log").toFile()))

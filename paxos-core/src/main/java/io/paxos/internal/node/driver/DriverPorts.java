@@ -90,6 +90,9 @@ public interface DriverPorts {
     /** Reports that a command has failed without a change of the state. This member pauses until it is skipped. */
     default void onApplyPaused(Throwable thrown) {}
 
+    /** Reports once that one log, or a host's placement, has switched to the new formats, now or before the start. */
+    default void onFormatsSwitched() {}
+
     /** Reports that this member has stored a skip. */
     default void onSkipped(Skip skip) {}
 

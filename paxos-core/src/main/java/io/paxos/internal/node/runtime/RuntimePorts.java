@@ -188,6 +188,11 @@ final class RuntimePorts implements DriverPorts {
     }
 
     @Override
+    public void onFormatsSwitched() {
+        reporter.onFormatsSwitched();
+    }
+
+    @Override
     public void onSkipped(Skip skip) {
         reporter.onSkipped(skip);
     }

@@ -211,7 +211,7 @@ class LogApplierTest {
 
     @Test
     void aFeatureLevelThatThisVersionDoesNotKnowIsRefused() {
-        Batch batch = new Batch(0, 0, 2, List.of(Command.noOp()));
+        Batch batch = new Batch(0, 0, 3, List.of(Command.noOp()));
         Proposal proposal = new Proposal(1, new Ballot(1, SELF), batch.encode());
         assertThrows(IllegalStateException.class, () -> sequence.apply(List.of(proposal)));
     }

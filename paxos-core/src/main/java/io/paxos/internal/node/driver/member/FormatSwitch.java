@@ -34,6 +34,8 @@ public final class FormatSwitch {
     /** Null unless this node is the replica of a group. */
     private @Nullable BooleanSupplier hasPlacementSwitched;
 
+    private boolean isReported;
+
     FormatSwitch(DriverParts parts, KnownMembers members, MemberSettings settings) {
         this.parts = parts;
         this.members = members;
@@ -79,8 +81,12 @@ public final class FormatSwitch {
         return hasPlacementSwitched == null && parts.leaderMonitor.isSelfLeading() && !isApplied.getAsBoolean();
     }
 
-    /** Gives an idle log the slot for its switch. */
+    /** Gives an idle log the slot for its switch, and reports the switch. */
     void endIteration() {
+        if (!isReported && hasPlacementSwitched == null && isApplied.getAsBoolean()) {
+            isReported = true;
+            parts.ports.onFormatsSwitched();
+        }
         boolean isIdle = parts.feed.applied() == parts.feed.knownChosen();
         if (isPending() && isIdle && parts.replica.isRecoveredLeader() && parts.core.proposesNewFormats()) {
             parts.session.submitTick();

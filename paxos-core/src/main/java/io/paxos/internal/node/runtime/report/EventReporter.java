@@ -185,6 +185,10 @@ public final class EventReporter {
         LOG.info("{}: the preferred leader {} is healthy and caught up", node, successor);
     }
 
+    public void onFormatsSwitched() {
+        LOG.info("{}: the log uses the formats of version 0.7, which earlier versions refuse", node);
+    }
+
     public void onApplyFailed(Throwable thrown) {
         undone = null;
         LOG.error(

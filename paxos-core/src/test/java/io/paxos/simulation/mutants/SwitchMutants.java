@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.simulation.mutants;
+
+import java.util.List;
+
+/** Bugs in the switch to the new formats, and in the commands that only a replay undoes. */
+final class SwitchMutants {
+
+    private static final String LEADER = "FormatSwitchTest#";
+    private static final String LOG = "SwitchedLogTest#";
+    private static final String SCRIPTED = "that test needs no seed";
+
+    private SwitchMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("switch-beside-old-member", "V12", "a log switches although a member runs an old version")
+                        .in("FormatSwitch", ">= FrameCodec.NEW_FORMATS_VERSION", ">= FrameCodec.SETTINGS_VERSION")
+                        .caughtBy(LEADER + "anOldConnectionHoldsTheSwitchBackDespiteAnEarlierReport", SCRIPTED),
+                Mutant.of("switch-trusts-transport", "V12", "a log switches without a member's own report")
+                        .in("FormatSwitch", " && !settings.mayBeOlder(node)", "")
+                        .caughtBy(LEADER + "aTransportThatStatesItsOwnVersionCausesNoSwitch", SCRIPTED),
+                Mutant.of("switch-without-absent-member", "V12", "a log switches while a member is being rolled back")
+                        .in("FormatSwitch", "parts.ports.isReachable(node) && ", "")
+                        .caughtBy(LEADER + "anUnreachableMemberMayHaveBeenRolledBack", SCRIPTED),
+                Mutant.of("group-switches-alone", "V12", "a group switches before all hosts are upgraded")
+                        .in("FormatSwitch", "if (hasPlacementSwitched != null) {", "if (members == null) {")
+                        .caughtBy(LEADER + "aGroupSwitchesWithItsFirstCommandAfterThePlacement", SCRIPTED),
+                Mutant.of("snapshot-forgets-switch", "R6", "a restored replica applies commands with the old rules")
+                        .in("ReplicatedTables", "tables.usesNewFormats = usesNewFormats;", "")
+                        .caughtBy(LOG + "aSnapshotKeepsTheSwitch", SCRIPTED),
+                Mutant.of("old-log-gets-new-rules", "C1", "a replay fails at a half command from before the switch")
+                        .in("CurrentSlot", "if (tables.usesNewFormats) {", "if (number > 0) {")
+                        .caughtBy(LOG + "aCommandBeforeTheSwitchKeepsItsFirstHalf", SCRIPTED),
+                Mutant.of("half-stays-after-switch", "C1", "a limit leaves half of a command after the switch")
+                        .in("CurrentSlot", "emitted.requireWhole();", "")
+                        .caughtBy(LOG + "theSwitchHoldsForTheCommandsOfItsOwnSlot", SCRIPTED),
+                Mutant.of("limit-needs-no-replay", "C1", "a replica continues with the changes before a limit")
+                        .in("OpenFailure", "this == UNDONE || !wasCalled()", "this != THROWN")
+                        .caughtBy(LOG + "aCommandThatHasLeftChangesIsNeverResumed", SCRIPTED),
+                Mutant.of("mark-needs-no-replay", "C1", "a replica keeps the changes of a marked command")
+                        .in("EmittedEvents", "emitted.needsReplay = true;", "")
+                        .caughtBy(LOG + "aLossyValueAndAMarkedCommandNeedAReplayAndNoSwitch", SCRIPTED));
+    }
+}
