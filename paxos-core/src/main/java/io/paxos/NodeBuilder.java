@@ -553,8 +553,10 @@ public final class NodeBuilder {
      * needs the answer of every member.
      *
      * <p>Without this call, the node uses {@code SKIP} for a command that the state machine has undone. A
-     * {@link io.paxos.typed.ValueMachine} and the bundled stores do that. At any other exception, the node stops. If
-     * its next start meets the same failure, it uses {@code WAIT}.
+     * {@link io.paxos.typed.ValueMachine} and the bundled stores do that. It also uses {@code SKIP} for a value that
+     * the library's JSON codec refuses. At any other exception, the node stops. If its next start meets the same
+     * failure, it uses {@code WAIT}. No policy applies to {@linkplain io.paxos.model.Entry#emit oversized events}, or
+     * to an unpaired surrogate in an event or a message.
      *
      * <p>The replicas of a host wait at once instead. They stop, and the host restarts them, only after an
      * {@link OutOfMemoryError} or the first failure of a store. A replica with a {@link #listener} behaves like a lone

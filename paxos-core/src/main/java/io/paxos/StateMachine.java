@@ -34,7 +34,8 @@ import java.util.OptionalLong;
  *   <tr><td>{@link #apply}</td><td>Every node stops serving, until you correct the code or
  *       {@linkplain PaxosNode#skipCommand skip the command}. See {@link NodeBuilder#onFailedCommand}. A
  *       {@link io.paxos.typed.ValueMachine} and the bundled stores undo the command instead, and only its sender gets
- *       an exception. An {@linkplain Entry#emit oversized event} always ends just its command.</td></tr>
+ *       an exception. An {@linkplain Entry#emit oversized event} costs only its command, if the machine has
+ *       snapshots or a store.</td></tr>
  *   <tr><td>{@link #query}</td><td>The read fails, and the node continues.</td></tr>
  *   <tr><td>{@link #digest}</td><td>The node logs it and skips this comparison of digests.</td></tr>
  *   <tr><td>{@link #snapshot}, {@link Snapshot#writeTo}</td><td>The node logs it and keeps its log.</td></tr>
@@ -172,7 +173,8 @@ public interface StateMachine {
      * during this call, so keep it fast.
      *
      * <p>Snapshots are optional. Without them the log is never trimmed, every restart replays all of it, and members
-     * can catch up only from the log. The node logs this once.
+     * can catch up only from the log. The node logs this once. A node without snapshots also needs a restart to undo a
+     * command with {@linkplain Entry#emit oversized events}. Each start takes one snapshot of the initial state.
      *
      * <p>Without a {@link #digest}, the members of one log also compare the written bytes, about every 30 seconds while
      * commands arrive. A difference is only reported. To avoid such reports, write equal states as equal bytes. The

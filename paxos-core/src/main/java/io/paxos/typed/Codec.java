@@ -31,12 +31,12 @@ public final class Codec<T> {
 
     /**
      * Text as UTF-8. Refuses malformed bytes and unpaired surrogates, such as half of an emoji. A command in another
-     * format can contain such a surrogate, but it never stops a node:
+     * format can contain such a surrogate:
      * <ul>
      *   <li>In a result or an answer, it becomes U+FFFD.
      *   <li>In an event, a message, a table or the value of a key, it ends the command. The base classes undo the
-     *       command, and refuse it as invalid. {@code SqliteStateMachine} reports an error of the data. Any other
-     *       machine keeps the earlier changes, as after {@linkplain io.paxos.model.Entry#emit too many events}.
+     *       command, and refuse it as invalid. {@code SqliteStateMachine} reports an error of the data. With any other
+     *       machine, a replay undoes the command, as after {@linkplain io.paxos.model.Entry#emit too many events}.
      *   <li>The snapshot of a {@link ValueMachine} keeps it.
      * </ul>
      */

@@ -200,17 +200,17 @@ class UndoneCommandUpgradeIT {
                 .mapToObj(i -> "n" + (i + 1) + "=127.0.0.1:" + memberPorts[i])
                 .collect(Collectors.joining(","));
         List<String> command = new ArrayList<>(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Xmx256m",
-                        "-cp",
-                        classPath,
-                        SharesService.class.getName(),
-                        name,
-                        root.resolve(name).toString(),
-                        peers,
-                        Integer.toString(clientPorts[index])));
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xmx256m",
+                "-cp",
+                classPath,
+                SharesService.class.getName(),
+                name,
+                root.resolve(name).toString(),
+                peers,
+                Integer.toString(clientPorts[index])));
         command.addAll(List.of(options));
         processes[index] = new ProcessBuilder(command)
                 .redirectErrorStream(true)

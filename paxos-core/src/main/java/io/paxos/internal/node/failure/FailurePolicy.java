@@ -4,7 +4,7 @@ package io.paxos.internal.node.failure;
 /**
  * What a replica does when its state machine throws. The first three have a namesake in the API. The other two are the
  * defaults. With both, a command that the state machine has undone is skipped automatically, and so is one that
- * is {@link OpenFailure.Cause#REPLAYABLE}.
+ * is {@link OpenFailure.Cause#REPLAYABLE}. All policies skip a command that is {@link OpenFailure.Cause#OVER_LIMIT}.
  */
 public enum FailurePolicy {
     STOP,

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.build.GoldenFile;
 import io.paxos.StateMachine;
+import io.paxos.build.GoldenFile;
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.LossyValueException;
