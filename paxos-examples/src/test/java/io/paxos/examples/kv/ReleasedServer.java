@@ -50,20 +50,17 @@ final class ReleasedServer {
      * Starts the released server in this JVM. Closing it does what SIGTERM does to a process. The first release has no
      * method for this, and needs {@link #program}.
      */
-    static synchronized AutoCloseable embed(Release release, String... arguments) {
+    static AutoCloseable embed(Release release, String... arguments) {
         try {
-            if (!LOADERS.containsKey(release)) {
-                LOADERS.put(release, new ReleaseLoader(jar(release)));
-            }
-            Class<?> command = LOADERS.get(release).loadClass("io.paxos.examples.kv.ServerCommand");
+            ClassLoader loader = loaderOf(release);
+            Class<?> command = loader.loadClass("io.paxos.examples.kv.ServerCommand");
             Constructor<?> constructor = command.getDeclaredConstructor();
             Method start = command.getDeclaredMethod("start");
             constructor.setAccessible(true);
             start.setAccessible(true);
             CommandLine parser = new CommandLine(constructor.newInstance());
             if (release.compareTo(Release.FIFTH) >= 0) { // Earlier releases name their converters in annotations.
-                LOADERS.get(release)
-                        .loadClass("io.paxos.examples.kv.CommandSetup")
+                loader.loadClass("io.paxos.examples.kv.CommandSetup")
                         .getMethod("applyTo", CommandLine.class)
                         .invoke(null, parser);
             }
@@ -74,11 +71,28 @@ final class ReleasedServer {
         }
     }
 
-    /** Takes the project's classes only from the release, and the libraries from this JVM. */
+    /** Returns a copy of a class of these tests that uses the release's library. */
+    static Class<?> link(Release release, Class<?> program) throws IOException, ClassNotFoundException {
+        return loaderOf(release).loadClass(program.getName());
+    }
+
+    private static synchronized ClassLoader loaderOf(Release release) throws IOException {
+        if (!LOADERS.containsKey(release)) {
+            LOADERS.put(release, new ReleaseLoader(jar(release)));
+        }
+        return LOADERS.get(release);
+    }
+
+    /** Takes the project's classes only from the release and these tests, and the libraries from this JVM. */
     private static final class ReleaseLoader extends URLClassLoader {
 
         ReleaseLoader(Path jar) throws IOException {
-            super(new URL[] {jar.toUri().toURL()}, ReleasedServer.class.getClassLoader());
+            super(
+                    new URL[] {
+                        jar.toUri().toURL(),
+                        Path.of("target", "test-classes").toUri().toURL()
+                    },
+                    ReleasedServer.class.getClassLoader());
         }
 
         @Override
