@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.manual;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,15 +8,7 @@ import java.util.List;
 
 /** The service of {@code docs/one-log/spring-boot.md}, as its reader's project. */
 public final class ShopProject {
-    /** The library, Spring Boot with a web server, and the libraries for tests. */
-    public static final String CLASS_PATH = String.join(
-            File.pathSeparator,
-            SnippetCompiler.CLASS_PATH,
-            SnippetCompiler.classPath(
-                    "(?!.*(redis|spring-data|spring-boot-(data|netty))).*/(spring|tomcat|jackson|jakarta|"
-                            + "jspecify|commons-logging|micrometer-(observation|commons|core|jakarta)|"
-                            + "HdrHistogram|logback|junit-jupiter-api|junit-platform-commons|apiguardian|opentest4j|"
-                            + "hamcrest|mockito|byte-buddy|objenesis)[^/]*\\.jar"));
+    public static final String CLASS_PATH = SnippetCompiler.SPRING_CLASS_PATH;
 
     static final MarkdownPage PAGE = MarkdownPage.read("docs/one-log/spring-boot.md");
 

@@ -24,6 +24,15 @@ final class SnippetCompiler {
     /** Only the library and its dependencies, as in the reader's project. */
     static final String CLASS_PATH = classPath(".*/(" + LIBRARY + ")");
 
+    /** The library, Spring Boot with a web server, and the libraries for tests. */
+    static final String SPRING_CLASS_PATH = String.join(
+            File.pathSeparator,
+            CLASS_PATH,
+            classPath("(?!.*(redis|spring-data|spring-boot-(data|netty))).*/(spring|tomcat|jackson|jakarta|"
+                    + "jspecify|commons-logging|micrometer-(observation|commons|core|jakarta)|"
+                    + "HdrHistogram|logback|junit-jupiter-api|junit-platform-commons|apiguardian|opentest4j|"
+                    + "hamcrest|mockito|byte-buddy|objenesis)[^/]*\\.jar"));
+
     private SnippetCompiler() {}
 
     /** Returns the entries of this JVM's class path that match. */
@@ -45,12 +54,17 @@ final class SnippetCompiler {
 
     /** Compiles the sources into the directory. */
     static void compile(List<String> sources, String classPath, Path directory) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath, "-d", directory.toString()));
+        List<Path> files = new ArrayList<>();
         for (String source : sources) {
-            String name = nameOf(source);
-            arguments.add(
-                    Files.writeString(directory.resolve(name + ".java"), source).toString());
+            files.add(Files.writeString(directory.resolve(nameOf(source) + ".java"), source));
         }
+        compileFiles(files, classPath, directory);
+    }
+
+    /** Compiles the files into the directory. */
+    static void compileFiles(List<Path> files, String classPath, Path directory) {
+        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath, "-d", directory.toString()));
+        files.forEach(file -> arguments.add(file.toString()));
         var errors = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(String[]::new));
         assertEquals(0, status, () -> errors.toString(StandardCharsets.UTF_8));

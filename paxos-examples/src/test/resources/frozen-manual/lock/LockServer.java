@@ -1,0 +1,71 @@
+package lock;
+
+import io.paxos.NodeBuilder;
+import io.paxos.PaxosNode;
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.client.NettyClientEndpoint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** One node of the lock service. It shows everything that an application needs to serve remote clients. */
+public record LockServer(PaxosNode node, NettyClientEndpoint endpoint) implements AutoCloseable {
+
+    /**
+     * Returns the settings of a node. Its directory is formatted if it is empty or absent.
+     *
+     * @param members the address of each voter for the other members, as {@code host:port}
+     */
+    public static NodeBuilder nodeOf(String clusterName, NodeId id, Map<NodeId, String> members, Path directory) {
+        List<NodeId> voters = members.keySet().stream().sorted().toList();
+        String peers =
+                voters.stream().map(voter -> voter + "=" + members.get(voter)).collect(Collectors.joining(","));
+        if (!voters.contains(id)) {
+            throw new IllegalArgumentException("id: " + id + " is not in " + peers);
+        }
+        return PaxosNode.builder()
+                .cluster(clusterName)
+                .node(id)
+                .voters(voters)
+                .directory(directory)
+                .formatIfEmpty(true)
+                .transport(NettyTransport.builder().peers(peers).build())
+                .stateMachine(new LockTable());
+    }
+
+    /**
+     * Starts the node and its client endpoint.
+     *
+     * @param host the address for clients
+     * @param clientPort the port for clients; 0 picks a free one
+     * @throws IOException if the client port cannot be bound
+     * @throws io.paxos.NodeStartException if the node cannot start
+     */
+    public static LockServer start(NodeBuilder settings, String host, int clientPort) throws IOException {
+        PaxosNode node = settings.start();
+        try {
+            return new LockServer(
+                    node,
+                    NettyClientEndpoint.on(host, clientPort)
+                            .gateway(node.clients())
+                            .start());
+        } catch (IOException | RuntimeException e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    public int clientPort() {
+        return endpoint.localAddress().getPort();
+    }
+
+    /** Closes the endpoint first, so that its clients move to other nodes. */
+    @Override
+    public void close() {
+        endpoint.close();
+        node.close();
+    }
+}
