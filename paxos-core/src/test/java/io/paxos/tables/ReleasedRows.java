@@ -292,6 +292,7 @@ final class ReleasedRows {
                 sample("locales", new Locales(Locale.GERMANY, Locale.forLanguageTag("zh-Hant-TW"), Locale.ROOT)));
     }
 
+    @SuppressWarnings("FloatingPointLiteralPrecision") // The text of 2e23 differs between JDKs.
     private static List<Sample<?>> numbersAndTexts() {
         return List.of(
                 sample(

@@ -133,6 +133,7 @@ final class RemoteAccounts {
         return PaxosClient.builder().address("127.0.0.1", port).timeout(TIMEOUT).connect();
     }
 
+    @SuppressWarnings("try") // The watch only has to stay open.
     private static List<String> callLog(ReplicatedLog log) throws InterruptedException {
         List<String> lines = new ArrayList<>();
         lines.add("result " + CODECS.on(log).submitAndWait("a 5", TIMEOUT));
@@ -140,7 +141,7 @@ final class RemoteAccounts {
         page.entries().forEach(entry -> lines.add("events " + Codec.STRING.decodeAll(entry.events())));
 
         BlockingQueue<Long> watched = new LinkedBlockingQueue<>();
-        try (Watch unused = CODECS.on(log).watch("a", result -> watched.add(result.value()))) {
+        try (Watch watch = CODECS.on(log).watch("a", result -> watched.add(result.value()))) {
             lines.add("watched " + watched.take());
             lines.add("result " + CODECS.on(log).submitAndWait("a 2", TIMEOUT));
             lines.add("watched " + watched.take());
