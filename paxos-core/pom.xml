@@ -78,7 +78,7 @@
       <scope>provided</scope>
       <optional>true</optional>
     </dependency>
-    <!-- Only applications with tables of JSON need Jackson, in one of these two versions. -->
+    <!-- Only applications with the JSON codec need Jackson, in one of these two versions. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

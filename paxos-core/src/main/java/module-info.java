@@ -25,7 +25,7 @@ module io.paxos {
     requires static rocksdbjni;
     // Optional: only the JVMs that StateMachineCheck starts use it.
     requires static java.instrument;
-    // Optional: only tables of JSON use one of these two.
+    // Optional: only the JSON codec uses one of these two.
     requires static tools.jackson.databind;
     requires static com.fasterxml.jackson.databind;
     requires static org.jspecify;

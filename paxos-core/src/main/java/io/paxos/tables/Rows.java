@@ -65,7 +65,7 @@ public final class Rows {
      *
      * @throws TableException if the present row has a field that this code would lose. To replace it anyway, delete it
      *     first
-     * @throws IllegalArgumentException if the value cannot be encoded, or not be decoded again
+     * @throws IllegalArgumentException if the codec could not decode the value, or its JSON would change a field
      * @throws IllegalStateException in a read
      */
     public <K, V> V put(Table<K, V> table, K key, V value) {
@@ -107,10 +107,11 @@ public final class Rows {
      * Adds an event, which readers of the log get if the update commits. Use it for side effects, through a
      * {@code LogConsumer}. {@link Tables#json} creates a codec.
      *
+     * @throws IllegalArgumentException if the codec could not decode the event, or its JSON would change a value
      * @throws IllegalStateException in a read
      */
     public <E> void emit(Codec<E> codec, E event) {
-        requireUpdate().emit(codec.encode(event));
+        requireUpdate().emit(JsonCodecs.encodeReadable(codec, event));
     }
 
     /**

@@ -59,8 +59,9 @@ final class StoredRequest<R extends @Nullable Object> {
         }
         head[HASH_BYTES] = 1;
         byte[] encoded = CallFailures.requireSize(
-                "a stored result", results.encode(result), TableLimits.VALUE_BYTES_MAX - head.length);
-        var unused = results.decode(encoded.clone());
+                "a stored result",
+                JsonCodecs.encodeReadable(results, result),
+                TableLimits.VALUE_BYTES_MAX - head.length);
         return RowKeys.concat(head, encoded);
     }
 

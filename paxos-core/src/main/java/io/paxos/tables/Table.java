@@ -2,12 +2,12 @@
 package io.paxos.tables;
 
 import static io.paxos.internal.base.Checks.checkArgument;
-import static io.paxos.internal.base.Checks.checkPresent;
+import static io.paxos.internal.base.Checks.checkState;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.json.TableJson;
 import io.paxos.internal.tables.batch.CallFailures;
-import io.paxos.internal.tables.codec.JsonFormat;
 import io.paxos.internal.tables.codec.KeyShape;
 import io.paxos.internal.tables.state.RowKeys;
 import io.paxos.internal.tables.state.StoredRow;
@@ -42,15 +42,18 @@ public final class Table<K, V> {
     private final KeyShape keys;
     private final Codec<V> values;
 
-    /** The fields that an update may lose, or null if the values have a codec of the application. */
-    private final @Nullable Set<String> dropped;
+    /** Null if the values have a codec of the application. */
+    private final @Nullable TableJson<V> json;
+
+    /** The fields that an update may lose. */
+    private final Set<String> dropped;
 
     final byte[] prefix;
 
     /** The name and the shape of the keys, as the table stores them. */
     final String declaration;
 
-    private Table(String name, KeyShape keys, Codec<V> values, @Nullable Set<String> dropped) {
+    private Table(String name, KeyShape keys, Codec<V> values, Set<String> dropped) {
         AllowedRange.require("length of a table's name", name.length(), 1, NAME_CHARS_MAX);
         checkArgument(UTF_8.newEncoder().canEncode(name), "the name of a table must be valid Unicode");
         this.name = name;
@@ -58,26 +61,28 @@ public final class Table<K, V> {
         this.valueSubject = "a value of " + name;
         this.keys = keys;
         this.values = Objects.requireNonNull(values, "values");
+        this.json = JsonCodecs.formatOf(values);
         this.dropped = dropped;
         this.prefix = RowKeys.prefixOf(name);
         this.declaration = name + " with the key " + keys.name();
     }
 
     /**
-     * Declares a table whose values are stored as JSON. Use records. A new field needs no declaration: older rows
-     * have null, 0 or false there. An update that would lose a field of a newer row fails instead.
+     * Declares a table whose values are stored as JSON. Use records. Each value is read back equal, or refused.
+     * A new field needs no declaration: older rows have null, 0 or false there. An update that would lose a field of a
+     * newer row fails instead. So does any read of a value that the field's present type cannot hold exactly.
      *
      * @param name 1 to 200 characters
-     * @throws IllegalArgumentException if keys cannot have that type, or the values have type parameters
+     * @throws IllegalArgumentException if keys cannot have that type
      * @throws IllegalStateException if the application has neither Jackson 3 nor Jackson 2
      */
     public static <K, V> Table<K, V> of(String name, Class<K> keys, Class<V> values) {
-        return new Table<>(name, KeyShape.of(keys), Tables.json(values), Set.of());
+        return of(name, keys, Tables.json(values));
     }
 
     /** Declares a table with your own format for its values. Nothing then protects the fields of newer rows. */
     public static <K, V> Table<K, V> of(String name, Class<K> keys, Codec<V> values) {
-        return new Table<>(name, KeyShape.of(keys), values, null);
+        return new Table<>(name, KeyShape.of(keys), values, Set.of());
     }
 
     /**
@@ -87,7 +92,8 @@ public final class Table<K, V> {
      * @throws IllegalStateException if the table has a codec of the application
      */
     public Table<K, V> dropping(String... fields) {
-        Set<String> all = new TreeSet<>(checkPresent(dropped, "only a table of JSON knows its fields"));
+        checkState(isJson(), "only a table of JSON knows its fields");
+        Set<String> all = new TreeSet<>(dropped);
         all.addAll(List.of(fields));
         return new Table<>(name, keys, values, all);
     }
@@ -103,7 +109,7 @@ public final class Table<K, V> {
     }
 
     boolean isJson() {
-        return dropped != null;
+        return json != null;
     }
 
     byte[] encodeKey(K key) {
@@ -127,36 +133,30 @@ public final class Table<K, V> {
         }
     }
 
-    /** Refuses a value that could not be read again in full, such as a subclass with further fields. */
+    /** Refuses a value that could not be read again. The JSON codec checks that itself, and also compares the values. */
     byte[] encodeValue(V value) {
-        byte[] bytes = CallFailures.requireSize(valueSubject, values.encode(value), TableLimits.VALUE_BYTES_MAX);
-        V decoded;
+        byte[] bytes;
         try {
-            decoded = values.decode(bytes.clone());
+            bytes = values.encode(value);
+            if (json == null) {
+                var unused = values.decode(bytes.clone());
+            }
         } catch (IllegalArgumentException refused) {
-            throw new IllegalArgumentException(unreadable(value) + refused.getMessage(), refused);
+            throw new IllegalArgumentException(
+                    name + " could not read this value again: " + refused.getMessage(), refused);
         }
-        if (isJson()) {
-            Set<String> lost = JsonFormat.get().lostFields(bytes, values.encode(decoded), Set.of());
-            checkArgument(lost.isEmpty(), unreadable(value) + "it would lose " + shortened(lost));
-        }
-        return bytes;
-    }
-
-    private String unreadable(V value) {
-        return name + " could not read this " + value.getClass().getName() + " again: ";
+        return CallFailures.requireSize(valueSubject, bytes, TableLimits.VALUE_BYTES_MAX);
     }
 
     /** @param keepsAllFields whether a row with a field that this code would lose is refused */
     V decodeValue(StoredRow row, boolean keepsAllFields) {
         V value;
-        Set<String> lost = Set.of();
+        Set<String> lost = new TreeSet<>();
         try {
-            value = values.decode(row.value());
-            if (keepsAllFields && dropped != null) {
-                lost = JsonFormat.get().lostFields(row.value(), values.encode(value), dropped);
-            }
-        } catch (IllegalArgumentException refused) {
+            value = keepsAllFields && json != null
+                    ? json.decodeWhole(row.value(), dropped, lost)
+                    : values.decode(row.value());
+        } catch (IllegalArgumentException | StackOverflowError refused) {
             String message = describe(row.key()) + ": " + refused.getMessage();
             throw new TableException(TableException.Reason.INCOMPATIBLE, message, refused);
         }

@@ -15,7 +15,7 @@ public final class TableException extends PaxosException {
         FULL,
         /** An earlier request had the same id, but another fingerprint. */
         REQUEST_ID_REUSED,
-        /** This code cannot decode a row, would lose one of its fields, or declares another key for its table. */
+        /** This code cannot read a row exactly, would lose one of its fields, or declares another key for its table. */
         INCOMPATIBLE
     }
 

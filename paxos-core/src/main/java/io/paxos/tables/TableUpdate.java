@@ -45,7 +45,8 @@ final class TableUpdate<R extends @Nullable Object> extends FutureCall {
     @Override
     protected @Nullable Object run(UpdateAttempt attempt) {
         Rows rows = new Rows(tables.declarations, attempt, this::remember);
-        return FunctionScope.run(request == null ? function : request.around(function, attempt), rows);
+        return FunctionScope.run(
+                request == null ? function : request.around(function, attempt), rows, tables::usesNewFormats);
     }
 
     private void remember(Table<?, ?> table) {

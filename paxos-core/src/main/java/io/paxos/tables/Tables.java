@@ -13,7 +13,6 @@ import io.paxos.ResultGoneException;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.Watch;
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.internal.tables.codec.JsonFormat;
 import io.paxos.internal.tables.runtime.ReadCaptures;
 import io.paxos.internal.tables.runtime.TableRuntime;
 import io.paxos.internal.tables.state.StateCapture;
@@ -79,18 +78,18 @@ public final class Tables {
                 : runtime().node().configuration().submitTimeout();
     }
 
+    boolean usesNewFormats() {
+        return runtime().usesNewFormats();
+    }
+
     /**
-     * Returns the JSON codec that tables use, for example for events.
+     * Returns the JSON codec that tables use, for example for events. It is {@link Codec#json} with two differences. It
+     * skips unknown fields, and it also reads and writes the format of library 0.6.0, as an upgrade requires.
      *
-     * @throws IllegalArgumentException if the class has type parameters, as {@code List} has
      * @throws IllegalStateException if the application has neither Jackson 3 nor Jackson 2
      */
     public static <T> Codec<T> json(Class<T> type) {
-        if (type.getTypeParameters().length > 0 || type == Object.class) {
-            throw new IllegalArgumentException("JSON would lose the types inside a " + type.getSimpleName()
-                    + "; wrap it in a record, such as: record Names(List<String> all) {}");
-        }
-        return JsonFormat.get().codecOf(type);
+        return JsonCodecs.of(type);
     }
 
     /**
@@ -184,7 +183,8 @@ public final class Tables {
         FunctionScope.requireOutside();
         ReadResult<ReadCaptures.OpenCapture> state = captureAt(level);
         try (ReadCaptures.OpenCapture capture = state.value()) {
-            return FunctionScope.run(function, new Rows(declarations, capture, table -> {}).atSlot(state.slot()));
+            Rows rows = new Rows(declarations, capture, table -> {}).atSlot(state.slot());
+            return FunctionScope.run(function, rows, this::usesNewFormats);
         }
     }
 

@@ -3,6 +3,9 @@ package io.paxos.typed;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
+import io.paxos.internal.base.IgnoredFieldException;
+import io.paxos.internal.json.IgnoredFields;
+import io.paxos.internal.json.JsonCodec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,16 +17,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts values to bytes and back. Any serialization library fits without an adapter:
+ * Converts values to bytes and back. For records, use {@link #json}. Any other serialization library fits without an
+ * adapter:
  * <pre>{@code
- * Codec<Order> orders = Codec.of(json::writeValueAsBytes, bytes -> json.readValue(bytes, Order.class));
+ * Codec<Order> orders = Codec.json(Order.class);
+ * Codec<Invoice> invoices = Codec.of(Invoice::toByteArray, Invoice::parseFrom);
  * }</pre>
  *
  * <p>For a large state, prefer {@link #ofStreams}, whose snapshots need less heap.
  *
  * <p>A codec must be thread-safe. Equal results must have equal bytes in every JVM, because the nodes compare them. So
- * use sorted maps and sets, and not {@code Map.of}. A decoder must limit the depth of nesting, as Jackson and
- * Protobuf do. Null is neither a value nor an encoding.
+ * your own codec needs sorted maps and sets, and not {@code Map.of}. A decoder must limit the depth of nesting, as
+ * Jackson and Protobuf do. Null is neither a value nor an encoding.
  *
  * @param <T> the type of the values
  */
@@ -80,10 +85,19 @@ public final class Codec<T> {
     private final Conversion<? super T, byte[]> encoder;
     private final Conversion<byte[], ? extends T> decoder;
 
+    /** Null unless {@link #json} has created this codec, or the one from which it is derived. */
+    private final @Nullable JsonCodec<T> json;
+
+    private final Codec<T> replies;
+
     private Codec(
             Conversion<? super T, byte[]> encoder,
             Conversion<byte[], ? extends T> decoder,
-            @Nullable Streams<T> streams) {
+            @Nullable Streams<T> streams,
+            @Nullable JsonCodec<T> json,
+            @Nullable Codec<T> replies) {
+        this.json = json;
+        this.replies = replies == null ? this : replies;
         this.streams = streams;
         this.encoder = Objects.requireNonNull(encoder, "encoder");
         this.decoder = Objects.requireNonNull(decoder, "decoder");
@@ -91,7 +105,30 @@ public final class Codec<T> {
 
     /** Creates a codec from two functions, which may throw. The encoder must not keep the array that it returns. */
     public static <T> Codec<T> of(Conversion<? super T, byte[]> encoder, Conversion<byte[], ? extends T> decoder) {
-        return new Codec<>(encoder, decoder, null);
+        return new Codec<>(encoder, decoder, null, null, null);
+    }
+
+    /**
+     * Returns the library's JSON codec for a class. It needs Jackson 3 or Jackson 2, and gives the same bytes with both.
+     * Keep it in a constant.
+     *
+     * <p><b>A value is read back equal, or {@link #encode} refuses it and names the field.</b> Annotations that name a
+     * field count, and those that hide or format one do not. A sealed interface needs no annotation.
+     *
+     * <p>{@link #decode} converts no value. It gives a missing field null, 0 or false, and refuses an unknown field
+     * unless that is null. For results and answers, {@link Codecs} skips unknown fields, so that old clients keep working.
+     *
+     * @throws IllegalStateException if the application has neither Jackson 3 nor Jackson 2
+     */
+    public static <T> Codec<T> json(Class<T> type) {
+        var json = new JsonCodec<>(type);
+        Codec<T> replies = new Codec<>(json::encode, json::decode, null, json, null);
+        return new Codec<>(json::encode, json::decodeWhole, null, json, replies);
+    }
+
+    /** Returns a codec that skips unknown fields, if this is the library's JSON codec. */
+    Codec<T> forReplies() {
+        return replies;
     }
 
     /**
@@ -116,7 +153,9 @@ public final class Codec<T> {
                     return bytes.toByteArray();
                 },
                 bytes -> decoder.convert(new ByteArrayInputStream(bytes)),
-                new Streams<>(encoder, decoder));
+                new Streams<>(encoder, decoder),
+                null,
+                null);
     }
 
     boolean isStreaming() {
@@ -167,11 +206,33 @@ public final class Codec<T> {
         return decode(decoder, bytes, bytes.length);
     }
 
+    /**
+     * Like {@link #decode}, but also refuses JSON with a field that this codec would ignore. For a codec of the
+     * application, that can cost an encoding and further decodings.
+     *
+     * @throws IllegalArgumentException with an {@link IgnoredFieldException} as its cause
+     */
+    T decodeWhole(byte[] bytes) {
+        return json != null ? decode(json::decodeWhole, bytes, bytes.length) : decodeChecked(bytes);
+    }
+
+    private T decodeChecked(byte[] bytes) {
+        try {
+            return IgnoredFields.decodeWhole(bytes, this::decode, this::encode);
+        } catch (IgnoredFieldException ignored) {
+            throw cannotDecode(bytes.length, ignored);
+        }
+    }
+
+    private static IllegalArgumentException cannotDecode(long length, Throwable refused) {
+        return new IllegalArgumentException("cannot decode " + length + " bytes: " + describe(refused), refused);
+    }
+
     private <F> T decode(Conversion<F, ? extends T> conversion, F input, long length) {
         try {
             return Objects.requireNonNull(conversion.convert(input), "the decoder returned null");
         } catch (Exception | StackOverflowError refused) { // Deeply nested input overflows a recursive decoder.
-            throw new IllegalArgumentException("cannot decode " + length + " bytes: " + describe(refused), refused);
+            throw cannotDecode(length, refused);
         }
     }
 

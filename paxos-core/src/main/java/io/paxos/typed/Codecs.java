@@ -31,9 +31,9 @@ public record Codecs<C, R, Q, A>(
 
     public Codecs {
         Objects.requireNonNull(commands, "commands");
-        Objects.requireNonNull(results, "results");
+        results = Objects.requireNonNull(results, "results").forReplies();
         Objects.requireNonNull(queries, "queries");
-        Objects.requireNonNull(answers, "answers");
+        answers = Objects.requireNonNull(answers, "answers").forReplies();
         Objects.requireNonNull(releases, "releases");
     }
 

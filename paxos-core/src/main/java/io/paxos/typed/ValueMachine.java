@@ -89,7 +89,8 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         }
 
         S stateAfter(S state, Entry entry) {
-            return step.apply(state, codecs.commands().decode(entry.command()), entry).state();
+            return step.apply(state, codecs.commands().decode(entry.command()), entry)
+                    .state();
         }
 
         Optional<R> refusalIn(Transition<S, R> transition) {

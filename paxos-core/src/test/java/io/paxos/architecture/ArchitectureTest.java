@@ -164,9 +164,9 @@ class ArchitectureTest {
                         "org.sqlite..",
                         "sqlite",
                         "tools.jackson..",
-                        "internal.tables.codec",
+                        "internal.json",
                         "com.fasterxml..",
-                        "internal.tables.codec",
+                        "internal.json",
                         "org.rocksdb..",
                         "internal.store.rocksdb")
                 .forEach((dependency, layer) -> noClasses()

@@ -123,15 +123,21 @@ final class LayerTable {
         MAY_USE.get("simulation").removeAll(names("node.runtime host.runtime facade"));
 
         row("store", "base model storage");
-        row("typed", API, "base base.jvm model store transaction");
+        row("json", "base base.jvm");
+        row("typed", API, "base base.jvm json model store transaction");
         row("consumer", API, "base base.jvm model node.callback facade");
         // Tables reach the node only through the API.
         row("tables.state", API, "base model store");
         row("tables.batch", API, "base tables.state");
-        row("tables.codec", "base base.jvm typed");
+        row("tables.codec", "base");
         row("tables.runtime", API, "model node.callback tables.state tables.batch");
+<<<<<<< HEAD
         row("tables", API, "base model typed tables.state tables.batch tables.codec tables.runtime");
         row("testing", API, "base base.jvm model storage transport facade tables typed");
+=======
+        row("tables", API, "base json model typed tables.state tables.batch tables.codec tables.runtime");
+        row("testing", API, "base base.jvm model storage transport facade tables");
+>>>>>>> 8898c8030 (json: add one codec that reads each value back equal, or refuses it)
 
         // No other row may use these, because their libraries can be absent at run time.
         row("micrometer", API, "base.jvm model facade");

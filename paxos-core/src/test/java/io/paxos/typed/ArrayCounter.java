@@ -37,9 +37,8 @@ final class ArrayCounter {
     private ArrayCounter() {}
 
     private static Codec<long[]> padded(int length) {
-        return Codec.of(
-                state -> Arrays.copyOf(Codec.LONG.encode(state[0]), length),
-                bytes -> new long[] {Codec.LONG.decode(Arrays.copyOf(bytes, Long.BYTES))});
+        return Codec.of(state -> Arrays.copyOf(Codec.LONG.encode(state[0]), length), bytes ->
+                new long[] {Codec.LONG.decode(Arrays.copyOf(bytes, Long.BYTES))});
     }
 
     static Transition<long[], Long> step(long[] state, String command, Entry entry) {

@@ -98,9 +98,8 @@ class ModifiedStateInClustersTest {
     void tooManyEventsLeaveNoModificationAlsoInAReplay() {
         try (var cluster = production(() -> machine(SMALL))) {
             repeat(cluster.leader(), "copy", 500);
-            assertThrows(
-                    CommandTooLargeException.class,
-                    () -> CODECS.on(cluster.leader()).submitAndWait("modify and emit", TIMEOUT));
+            assertThrows(CommandTooLargeException.class, () -> CODECS.on(cluster.leader())
+                    .submitAndWait("modify and emit", TIMEOUT));
 
             cluster.restart(cluster.node(3));
 

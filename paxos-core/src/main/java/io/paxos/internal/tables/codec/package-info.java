@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Converts the keys and values of tables to bytes. Only two classes use Jackson, and they are loaded on demand. */
+/** Converts the keys of tables to bytes that have the order of the keys. */
 @NullMarked
 package io.paxos.internal.tables.codec;
 

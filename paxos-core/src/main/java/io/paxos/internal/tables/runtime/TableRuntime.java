@@ -43,6 +43,9 @@ public final class TableRuntime {
     private volatile boolean isStopped;
     private volatile @Nullable String failure;
 
+    /** Guarded by this object's monitor. */
+    private @Nullable CompletableFuture<Boolean> firstRead;
+
     public TableRuntime(PaxosNode node, TableReplica replica, BatchSender sender) {
         this.node = node;
         this.replica = replica;
@@ -102,6 +105,24 @@ public final class TableRuntime {
         } catch (ExecutionException failed) {
             throw failed.getCause() instanceof RuntimeException cause ? cause : new CompletionException(failed);
         }
+    }
+
+    /**
+     * Returns whether no member can run library 0.6.0 any more. A node that has just started may not have applied the
+     * switch yet. So the first calls wait for one linearizable read, at most for the node's timeout.
+     */
+    public boolean usesNewFormats() {
+        if (!node.usesNewFormats()) {
+            firstRead().join();
+        }
+        return node.usesNewFormats();
+    }
+
+    private synchronized CompletableFuture<Boolean> firstRead() {
+        if (firstRead == null) {
+            firstRead = node.read(ReadLevel.LINEARIZABLE, () -> true).handle((read, failed) -> true);
+        }
+        return firstRead;
     }
 
     /** Describes the use of the quota, for the refusal of an update. */

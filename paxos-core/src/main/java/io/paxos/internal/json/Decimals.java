@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.json;
+
+import static io.paxos.internal.base.Checks.checkArgument;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reads a number only into a type that holds it exactly. A {@code double} holds a number if it would be written as that
+ * number again. So it holds 0.1, but not 0.10000000000000001.
+ *
+ * <p>Jackson converts the floating-point numbers, because the text of {@link Double#toString} has changed in JDK 19.
+ */
+abstract class Decimals {
+    /** Keeps a short text such as 1e999999999 from filling the heap. */
+    private static final int INTEGER_DIGITS_MAX = 1_000;
+
+    private static final int OLD_DOUBLE_DIGITS_MAX = 18;
+    private static final int OLD_FLOAT_DIGITS_MAX = 9;
+    private static final Pattern SCIENTIFIC = Pattern.compile("-?[1-9]\\.[0-9]+E-?[0-9]+");
+
+    abstract double parseDouble(String text);
+
+    abstract float parseFloat(String text);
+
+    abstract String shortestText(double value);
+
+    abstract String shortestText(float value);
+
+    static BigDecimal toDecimal(String text) {
+        BigDecimal value = new BigDecimal(text);
+        checkArgument(value.signum() != 0 || !text.startsWith("-"), "a negative zero");
+        return value;
+    }
+
+    static BigInteger toInteger(String text) {
+        BigDecimal value = toDecimal(text);
+        checkArgument(Math.abs((long) value.scale()) <= INTEGER_DIGITS_MAX, "too many digits");
+        return value.toBigIntegerExact();
+    }
+
+    final double toDouble(String text) {
+        double value = parseDouble(text);
+        checkArgument(isDouble(text, value), "too many digits");
+        return value;
+    }
+
+    final float toFloat(String text) {
+        float value = parseFloat(text);
+        checkArgument(isSameNumber(text, value, shortestText(value), OLD_FLOAT_DIGITS_MAX), "too many digits");
+        return value;
+    }
+
+    /** Reads a number whose type is not declared, as Jackson does. It becomes a {@code BigDecimal} only if it must. */
+    final Number toNumber(String text) {
+        if (text.chars().allMatch(each -> each == '-' || (each >= '0' && each <= '9'))) {
+            var value = new BigInteger(text);
+            if (value.bitLength() >= Long.SIZE) {
+                return value;
+            }
+            return narrowed(value.longValue());
+        }
+        double value = parseDouble(text);
+        return isDouble(text, value) ? (Number) value : toDecimal(text);
+    }
+
+    static Number narrowed(long value) {
+        return value == (int) value ? (Number) (int) value : (Number) value;
+    }
+
+    private boolean isDouble(String text, double value) {
+        return isSameNumber(text, value, shortestText(value), OLD_DOUBLE_DIGITS_MAX);
+    }
+
+    private static boolean isSameNumber(String text, double value, String shortest, int oldDigitsMax) {
+        if (text.equals(shortest)) {
+            return true;
+        }
+        if (!Double.isFinite(value)) {
+            return false;
+        }
+        var stored = new BigDecimal(text);
+        if (stored.compareTo(new BigDecimal(shortest)) == 0) {
+            return true;
+        }
+        // JDK 17 writes some large and small numbers with more digits than needed.
+        if (stored.precision() > oldDigitsMax || !SCIENTIFIC.matcher(text).matches()) {
+            return false;
+        }
+        int digits = stored.stripTrailingZeros().precision();
+        return Stream.of(RoundingMode.HALF_UP, RoundingMode.DOWN)
+                .anyMatch(mode -> stored.compareTo(new BigDecimal(value, new MathContext(digits, mode))) == 0);
+    }
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.json;
+
+import static io.paxos.internal.base.Checks.checkState;
+
+import io.paxos.internal.base.jvm.OldestVersions;
+import java.lang.reflect.Member;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** One major version of Jackson. This class loads without any, so that a message can name what is missing. */
+abstract class Jackson {
+    /** Jackson's own modules for the types of other languages and libraries. They leave all other types alone. */
+    private static final Pattern USED_MODULES = Pattern.compile("(com\\.fasterxml|tools)\\.jackson\\.(module|datatype)"
+            + "\\.(kotlin|scala|guava|joda|jodamoney|moneta|javax\\.money|eclipsecollections|pcollections)\\..*");
+
+    /** Converts the values of one type. Thread-safe. */
+    interface Binding {
+        /** @throws BindingException if Jackson or the application's code refuses the value */
+        byte[] write(Object value);
+
+        /** @throws BindingException if Jackson or the application's code refuses the text */
+        @Nullable
+        Object read(byte[] json, @Nullable ReadOptions options);
+    }
+
+    private static final class Present {
+        private static final List<Jackson> ALL = find();
+    }
+
+    /** Returns the usable versions, with the newer one first. */
+    static List<Jackson> present() {
+        return Present.ALL;
+    }
+
+    /** @throws IllegalStateException if the application has no suitable Jackson */
+    static List<Jackson> required() {
+        if (present().isEmpty()) {
+            checkState(
+                    findClass("com.fasterxml.jackson.databind.ObjectMapper").isPresent(),
+                    "JSON needs Jackson. Add tools.jackson.core:jackson-databind to the application's build, or pass a"
+                            + " Codec");
+            throw new IllegalStateException(OldestVersions.refusal(
+                    "com.fasterxml.jackson.core:jackson-databind", OldestVersions.JACKSON, "an older one"));
+        }
+        return present();
+    }
+
+    private static List<Jackson> find() {
+        List<Jackson> found = new ArrayList<>();
+        if (findClass("tools.jackson.databind.ObjectMapper").isPresent()) {
+            found.add(Jackson3Mappers.create());
+        }
+        if (findClass("com.fasterxml.jackson.databind.ObjectMapper").isPresent()
+                && findClass("com.fasterxml.jackson.core.StreamReadConstraints").isPresent()) {
+            found.add(Jackson2Mappers.create());
+        }
+        return List.copyOf(found);
+    }
+
+    /** Returns a class of an optional dependency. */
+    static Optional<Class<?>> findClass(String name) {
+        try {
+            Class<?> type = Class.forName(name, false, Jackson.class.getClassLoader());
+            return Jackson.class.getModule().canRead(type.getModule()) ? Optional.of(type) : Optional.empty();
+        } catch (ClassNotFoundException absent) {
+            return Optional.empty();
+        }
+    }
+
+    /** Any other module could change the bytes, merely because a dependency has brought it. */
+    static boolean isUsed(Object module) {
+        return USED_MODULES.matcher(module.getClass().getName()).matches();
+    }
+
+    abstract int majorVersion();
+
+    /** Returns the binding for the specified format, which converts no stored value. */
+    abstract Binding bind(Class<?> type);
+
+    /** Returns the binding with which library 0.6.0 writes and reads the rows of tables. */
+    abstract Binding bindFirstFormat(Class<?> type);
+
+    /** Makes a member accessible with Jackson's rights, and returns whether that has worked. */
+    abstract boolean tryOpen(Member member);
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.json;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import java.lang.annotation.Annotation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.AccessorNamingStrategy;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotatedMethod;
+import tools.jackson.databind.introspect.AnnotatedParameter;
+import tools.jackson.databind.introspect.DefaultAccessorNamingStrategy;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.introspect.VisibilityChecker;
+import tools.jackson.databind.jsontype.NamedType;
+
+/** Applies the {@link AnnotationRules} in Jackson 3. */
+@SuppressWarnings("serial") // No mapper is ever serialized.
+final class Jackson3Introspector extends JacksonAnnotationIntrospector {
+    private final Scalars scalars;
+
+    Jackson3Introspector(Scalars scalars) {
+        this.scalars = scalars;
+    }
+
+    @Override
+    protected <A extends Annotation> @Nullable A _findAnnotation(Annotated element, Class<A> wanted) {
+        A declared = element.getAnnotation(wanted);
+        // A serializer without a deserializer only formats a scalar for other programs.
+        boolean onlyFormats = declared instanceof JsonSerialize
+                && !element.hasAnnotation(JsonDeserialize.class)
+                && scalars.find(element.getRawType()) != null;
+        return onlyFormats
+                ? null
+                : AnnotationRules.effective(element.getAnnotated(), element.getRawType(), wanted, declared);
+    }
+
+    @Override
+    public JsonProperty.@Nullable Access findPropertyAccess(MapperConfig<?> config, Annotated element) {
+        return null;
+    }
+
+    @Override
+    public VisibilityChecker findAutoDetectVisibility(
+            MapperConfig<?> config, AnnotatedClass type, VisibilityChecker checker) {
+        return AnnotationRules.usesFields(type.getRawType(), Annotated.class.getModule())
+                ? checker.withGetterVisibility(Visibility.NONE)
+                        .withIsGetterVisibility(Visibility.NONE)
+                        .withSetterVisibility(Visibility.NONE)
+                : checker;
+    }
+
+    @Override
+    public @Nullable List<NamedType> findSubtypes(MapperConfig<?> config, Annotated element) {
+        if (!(element.getAnnotated() instanceof Class<?> type)
+                || (element.hasAnnotation(JsonSubTypes.class) && !AnnotationRules.getsKindField(type))) {
+            return super.findSubtypes(config, element);
+        }
+        boolean isNamedHere = AnnotationRules.getsKindField(type);
+        return AnnotationRules.kindsOf(type).stream()
+                .map(kind -> new NamedType(kind, isNamedHere ? AnnotationRules.kindNameOf(kind) : null))
+                .toList();
+    }
+
+    @Override
+    public List<PropertyName> findPropertyAliases(MapperConfig<?> config, Annotated element) {
+        List<PropertyName> aliases =
+                new ArrayList<>(Objects.requireNonNullElse(super.findPropertyAliases(config, element), List.of()));
+        if (element instanceof AnnotatedMember member) {
+            int index = member instanceof AnnotatedParameter parameter ? parameter.getIndex() : 0;
+            AnnotationRules.unchangedName(member.getMember(), index)
+                    .ifPresent(name -> aliases.add(PropertyName.construct(name)));
+        }
+        return aliases;
+    }
+
+    @Override
+    public @Nullable Object findNamingStrategy(MapperConfig<?> config, AnnotatedClass type) {
+        Object own = super.findNamingStrategy(config, type);
+        return own != null
+                ? own
+                : AnnotationRules.twinNamingOf(type.getRawType()).orElse(null);
+    }
+
+    /** Reads a record only through the accessors of its components. Jackson would prefer a method {@code getX}. */
+    static final class RecordAccessors extends DefaultAccessorNamingStrategy.Provider {
+        @Override
+        public AccessorNamingStrategy forRecord(MapperConfig<?> config, AnnotatedClass type) {
+            List<String> components = ValueShape.componentNamesOf(type.getRawType());
+            return new DefaultAccessorNamingStrategy(config, type, null, null, null, null) {
+                @Override
+                public @Nullable String findNameForRegularGetter(AnnotatedMethod method, String name) {
+                    return components.contains(name) ? name : null;
+                }
+            };
+        }
+    }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.json;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import java.lang.reflect.Array;
+import java.time.DateTimeException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A type that is one token of JSON. {@link Scalars} lists them all.
+ *
+ * @param token the kind of token that the type has
+ * @param toText returns the text of that token, and the text of a map's key
+ * @param parser returns the value of such a text, or throws
+ * @param ofLong a fast way from a whole number to the value, if the type has one
+ * @param otherSpelling reads a token that the parser refuses, or throws. The format is that of the field
+ */
+record Scalar(
+        Class<?> type,
+        Token token,
+        Function<Object, String> toText,
+        Function<String, ?> parser,
+        @Nullable LongFunction<?> ofLong,
+        BiFunction<Stored, @Nullable JsonFormat, ?> otherSpelling) {
+
+    enum Token {
+        TEXT("a text"),
+        NUMBER("a number"),
+        BOOLEAN("a boolean"),
+        NULL("null"),
+        STRUCTURE("an array or object");
+
+        private final String phrase;
+
+        Token(String phrase) {
+            this.phrase = phrase;
+        }
+    }
+
+    record Stored(Token token, String text) {}
+
+    /** @throws IllegalArgumentException unless the type holds the token exactly */
+    Object read(Token found, String text, @Nullable JsonFormat format) {
+        if (found == token) {
+            try {
+                return parser.apply(text);
+            } catch (IllegalArgumentException | ArithmeticException | DateTimeException refused) {
+                return readOtherSpelling(new Stored(found, text), format);
+            }
+        }
+        return readOtherSpelling(new Stored(found, text), format);
+    }
+
+    private Object readOtherSpelling(Stored stored, @Nullable JsonFormat format) {
+        try {
+            return otherSpelling.apply(stored, format);
+        } catch (IllegalArgumentException | ArithmeticException | DateTimeException refused) {
+            throw mismatch(stored.token); // The cause would repeat the value, which may be secret.
+        }
+    }
+
+    /** Call it only if {@link #ofLong} is present. */
+    Object read(long number) {
+        try {
+            return Objects.requireNonNull(ofLong).apply(number);
+        } catch (ArithmeticException tooLarge) {
+            throw mismatch(Token.NUMBER);
+        }
+    }
+
+    /** A key is always a text. Two spellings of one number would be one key, so only the usual one passes. */
+    Object readKey(String text) {
+        if (token == Token.TEXT) {
+            return read(Token.TEXT, text, null);
+        }
+        Object key = read(text.endsWith("NaN") || text.endsWith("Infinity") ? Token.TEXT : token, text, null);
+        if (!(key instanceof Double || key instanceof Float)
+                && !toText.apply(key).equals(text)) {
+            throw mismatch(Token.TEXT);
+        }
+        return key;
+    }
+
+    /** Returns the value for a stored null. */
+    @Nullable
+    Object readNull() {
+        if (type.isPrimitive()) {
+            throw mismatch(Token.NULL);
+        }
+        return absent();
+    }
+
+    /** Returns the value for a missing field. */
+    @Nullable
+    Object absent() {
+        return type.isPrimitive() ? Array.get(Array.newInstance(type, 1), 0) : Scalars.EMPTY_OPTIONALS.get(type);
+    }
+
+    /** Returns an array of this primitive type. */
+    Object arrayOf(List<Object> elements) {
+        Object array = Array.newInstance(type, elements.size());
+        for (int i = 0; i < elements.size(); i++) {
+            Array.set(array, i, elements.get(i));
+        }
+        return array;
+    }
+
+    IllegalArgumentException mismatch(Token found) {
+        return new IllegalArgumentException(
+                "it holds " + found.phrase + " that the type " + type.getSimpleName() + " cannot represent exactly");
+    }
+
+    Scalar as(Class<?> otherType) {
+        return new Scalar(otherType, token, toText, parser, ofLong, otherSpelling);
+    }
+}
