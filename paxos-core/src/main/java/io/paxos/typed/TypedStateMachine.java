@@ -2,8 +2,10 @@
 package io.paxos.typed;
 
 import io.paxos.StateMachine;
+import io.paxos.internal.base.Causes;
 import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.base.LossyValueException;
 import io.paxos.internal.base.jvm.RunningCheck;
 import io.paxos.model.Entry;
 import java.nio.charset.StandardCharsets;
@@ -96,7 +98,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
 
     /**
      * Implements {@link TransactionalTypedStateMachine#checkTogether} by trying the commands in order. Their events and
-     * messages are discarded, and too many of them refuse the command.
+     * messages are discarded, and too many of them refuse the command. So does a value that JSON would change.
      *
      * <p>The entries have the times and the release of {@link io.paxos.CheckContext}, and {@code apply} gets the same.
      * So success may depend on those.
@@ -148,11 +150,12 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
             Entry entry = checkInputs().entryOf(trial, index, encoded);
             return attempt.apply(copy, entry).map(result -> reasonFor(command, result));
         } catch (RuntimeException thrown) {
-            EmittedEvents.LimitException limit = EmittedEvents.LimitException.causing(thrown);
-            if (limit == null) {
+            RuntimeException limit = EmittedEvents.LimitException.causing(thrown);
+            RuntimeException refusal = limit != null ? limit : Causes.find(thrown, LossyValueException.class);
+            if (refusal == null) {
                 throw thrown;
             }
-            return Optional.of(String.valueOf(limit.getMessage()));
+            return Optional.of(String.valueOf(refusal.getMessage()));
         }
     }
 

@@ -257,6 +257,17 @@ class ModifiedStateTest {
     }
 
     @Test
+    void aLossyValueOfAKeyRefusesItsTrialAndFailsItsCommand() {
+        var machine = machine(LOSSY).perKey(command -> "key", query -> "key");
+        repeat(machine, "modify", 2);
+
+        assertEquals(Optional.of("Counter.count is lost"), machine.checkTogether(List.of("modify")));
+        assertFalse(fail(machine, "modify"));
+
+        assertEquals(2, machine.state("key")[0]);
+    }
+
+    @Test
     void stateMachineCheckNamesTheMistake() {
         assertFinds(StepCheck.MODIFIES_INPUT, SMALL, "modify");
         assertFinds(StepCheck.MODIFIES_INPUT, LARGE, "modify and throw");
