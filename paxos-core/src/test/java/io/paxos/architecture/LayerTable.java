@@ -131,13 +131,8 @@ final class LayerTable {
         row("tables.batch", API, "base tables.state");
         row("tables.codec", "base");
         row("tables.runtime", API, "model node.callback tables.state tables.batch");
-<<<<<<< HEAD
-        row("tables", API, "base model typed tables.state tables.batch tables.codec tables.runtime");
-        row("testing", API, "base base.jvm model storage transport facade tables typed");
-=======
         row("tables", API, "base json model typed tables.state tables.batch tables.codec tables.runtime");
-        row("testing", API, "base base.jvm model storage transport facade tables");
->>>>>>> 8898c8030 (json: add one codec that reads each value back equal, or refuses it)
+        row("testing", API, "base base.jvm model storage transport facade tables typed");
 
         // No other row may use these, because their libraries can be absent at run time.
         row("micrometer", API, "base.jvm model facade");
