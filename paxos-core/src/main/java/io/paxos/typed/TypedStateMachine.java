@@ -32,6 +32,10 @@ import java.util.function.Function;
  * has applied it. Skipping the command would lose an acknowledged write, so <em>this node stops</em> until it runs a
  * release that knows the command. {@link #releaseFor} keeps a new command out of the log until the upgrade is done.
  *
+ * <p><b>Unknown fields.</b> That node also refuses a JSON command with a field that the codec would ignore, and a query
+ * with one fails. The refusal of a command is {@linkplain io.paxos.InvalidCommandException#isTransient transient}.
+ * A command in the log is not checked again.
+ *
  * @param <C> commands
  * @param <R> results of commands
  * @param <Q> queries
@@ -193,7 +197,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
 
     @Override
     public final void validate(byte[] command) {
-        check(codecs.commands().decode(command));
+        check(codecs.commands().decodeWhole(command));
     }
 
     @Override
@@ -233,7 +237,7 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
 
     @Override
     public byte[] query(byte[] query) {
-        return encodeReply(codecs.answers(), answer(codecs.queries().decode(query)));
+        return encodeReply(codecs.answers(), answer(codecs.queries().decodeWhole(query)));
     }
 
     /** Returns 1, so that a node stops if its results differ from the majority's. Raise it when results change. */

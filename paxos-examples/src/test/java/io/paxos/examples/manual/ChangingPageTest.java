@@ -41,13 +41,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the Java code of {@code docs/one-log/changing.md}, which is quoted from this file. */
@@ -58,7 +61,11 @@ class ChangingPageTest {
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
     private static final Codecs<OldOrder, Long, OldOrder, Long> OLD_CODECS = codecsOf(OldOrder.class);
-    private static final Codecs<Command, Long, Command, Long> CODECS = codecsOf(Command.class);
+    static final Codecs<Command, Long, Command, Long> CODECS = Codecs.of(Codec.json(Command.class), Codec.LONG)
+            .withReleases(command -> {
+                boolean hasDiscount = command instanceof Order order && order.discount() != null;
+                return hasDiscount || command instanceof Refund ? 2 : 1;
+            });
 
     record OldOrder(String type, long cents) {}
 
@@ -125,12 +132,6 @@ class ChangingPageTest {
         @Override
         public int release() {
             return 2;
-        }
-
-        @Override
-        protected int releaseFor(Command command) {
-            boolean hasDiscount = command instanceof Order order && order.discount() != null;
-            return hasDiscount || command instanceof Refund ? 2 : 1;
         }
 
         @Override
@@ -212,8 +213,7 @@ class ChangingPageTest {
     @Test
     void aValueMachineDeclaresTheReleaseOfEachCommand() {
         BiFunction<Long, Command, Transition<Long, Long>> step = (count, command) -> new Transition<>(count + 1, count);
-        var machine = ValueMachine.of(CODECS, 0L, Codec.LONG, step)
-                .withRelease(2, command -> command instanceof Refund ? 2 : 1);
+        var machine = ValueMachine.of(CODECS, 0L, Codec.LONG, step).withRelease(2);
 
         assertEquals(2, machine.requiredRelease(CODECS.commands().encode(new Refund())));
         assertEquals(1, machine.requiredRelease(CODECS.commands().encode(new Order(5, null))));
@@ -249,6 +249,23 @@ class ChangingPageTest {
         check.assertUpgradesFrom(old);
         check.assertRestorable();
         check.assertGoodInClusters();
+    }
+
+    @Test
+    void theCheckFindsASerializerThatReadsOldCommandsDifferently(@TempDir Path resources) {
+        Function<SplittableRandom, OldOrder> orders = random -> new OldOrder("Order", random.nextInt(999));
+        StateMachineCheck.of(OldShop::new, OLD_CODECS.commands(), orders).recordTo(resources.resolve("shop-1.txt"));
+        JsonMapper renaming = JsonMapper.builder()
+                .propertyNamingStrategy(PropertyNamingStrategies.UPPER_CAMEL_CASE)
+                .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                .build();
+        Codec<OldOrder> other =
+                Codec.of(renaming::writeValueAsBytes, bytes -> renaming.readValue(bytes, OldOrder.class));
+        Codec<OldOrder> same = Codec.json(OldOrder.class);
+
+        StateMachineCheck.of(() -> new OldShop(same), same, orders).assertUpgradesFrom(resources.resolve("shop-1.txt"));
+        assertThrows(AssertionError.class, () -> StateMachineCheck.of(() -> new OldShop(other), other, orders)
+                .assertUpgradesFrom(resources.resolve("shop-1.txt")));
     }
 
     @Test
@@ -335,7 +352,7 @@ class ChangingPageTest {
                 PaxosClient client = builder.address(
                                 "127.0.0.1", endpoint.localAddress().getPort())
                         .connect()) {
-            var discounted = CODECS.on(client).submit(new Order(200, 100L));
+            var discounted = client.submit(CODECS.commands().encode(new Order(200, 100L)));
 
             Throwable refusal =
                     assertThrows(CompletionException.class, discounted::join).getCause();

@@ -19,9 +19,9 @@ enum UpgradeMistake {
                     + " have a new field: let its codec omit that field while it is null"),
     UNDECLARED_COMMAND(
             "a new command or field is not declared",
-            "raise release(), and return it from requiredRelease or releaseFor for this command. A ValueMachine has"
-                    + " withRelease. Let the codec omit a new field that has its default value. Keep the names of old"
-                    + " fields, because old nodes know no alias"),
+            "raise release(), and return it for this command from Codecs.withReleases, releaseFor or requiredRelease."
+                    + " A ValueMachine has withRelease. Let the codec omit a new field that has its default value."
+                    + " Keep the names of old fields, because old nodes know no alias"),
     UNREADABLE_STATE(
             "the new code cannot read old data",
             "read the old format and the old names too, and never change a script that has run. A new field must get"

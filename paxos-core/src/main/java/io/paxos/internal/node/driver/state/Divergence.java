@@ -57,7 +57,7 @@ public record Divergence(Subject subject, long slot, long ownHash, MemberId memb
                 ? "A command in slots " + firstSlot + " to " + slot + " had another result or other events. "
                 : "";
         return commands + "Possible causes: an upgrade of the state machine that did not raise release(),"
-                + " a new field from a client without requiredRelease, a state machine that is not deterministic,"
+                + " a new field from a client that declares no releases, a state machine that is not deterministic,"
                 + " or damaged memory";
     }
 
