@@ -52,7 +52,13 @@ class ReleasedTablesTest {
     Path home;
 
     @ParameterizedTest
-    @CsvSource({"jackson-2, ONLY_2, ONLY_2", "jackson-3, BOTH, ONLY_3", "jackson-3, BOTH, BOTH"})
+    @CsvSource({
+        "jackson-2, ONLY_2, ONLY_2",
+        "jackson-2, ONLY_2, ONLY_3",
+        "jackson-2, ONLY_2, BOTH",
+        "jackson-3, BOTH, ONLY_3",
+        "jackson-3, BOTH, BOTH"
+    })
     void eachValueIsReadAsItWasStored(String directory, Jacksons writer, Jacksons reader) throws Exception {
         extract(directory);
 
