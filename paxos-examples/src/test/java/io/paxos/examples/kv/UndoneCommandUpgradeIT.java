@@ -204,6 +204,7 @@ class UndoneCommandUpgradeIT {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xmx256m",
+                "-Dlogback.configurationFile=logback.xml", // The server's, which logs the switch.
                 "-cp",
                 classPath,
                 SharesService.class.getName(),
