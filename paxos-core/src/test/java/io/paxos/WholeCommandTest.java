@@ -46,6 +46,11 @@ class WholeCommandTest {
                 command -> command.startsWith("bad") && Codec.STRING.encode("\ud83d").length > 0);
     }
 
+    private static StateMachine newCounterWithoutSnapshots() {
+        StateMachine counter = newCounter();
+        return entry -> counter.apply(entry).clone();
+    }
+
     private static final class EmittingStore extends SumStore {
         @Override
         public byte[] apply(Entry entry) {
@@ -102,7 +107,7 @@ class WholeCommandTest {
 
     @Test
     void aNodeWithoutSnapshotsStopsAndContinuesWithoutTheCommandAfterARestart() throws InterruptedException {
-        try (var cluster = TestCluster.<StateMachine>of(1, () -> newCounter()::apply)) {
+        try (var cluster = TestCluster.of(1, WholeCommandTest::newCounterWithoutSnapshots)) {
             add(cluster.node(1), "a");
 
             var unused = send(cluster.node(1), "bad");
