@@ -42,10 +42,9 @@ final class Jackson2Mappers extends Jackson {
         private static final Scalars SCALARS = new Scalars(new Jackson2Decimals());
 
         private static final JsonMapper MAPPER = common(JsonMapper.builder(JsonFactory.builder()
-                        .streamReadConstraints(StreamReadConstraints.builder()
-                                .maxNestingDepth(JsonOutline.DEPTH_MAX)
-                                .maxStringLength(Integer.MAX_VALUE)
-                                .build())
+                        .streamReadConstraints(readLimits())
+.disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+.disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                         .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                         .build()))
                 .annotationIntrospector(new Jackson2Introspector(SCALARS))
@@ -77,6 +76,19 @@ final class Jackson2Mappers extends Jackson {
 
     static Jackson create() {
         return new Jackson2Mappers();
+    }
+
+    /** The keys of a map are names, and may be as long as any text. Jackson 2.15 has no limit for them. */
+    private static StreamReadConstraints readLimits() {
+        StreamReadConstraints.Builder limits = StreamReadConstraints.builder()
+                .maxNestingDepth(JsonOutline.DEPTH_MAX)
+                .maxStringLength(Integer.MAX_VALUE);
+        try {
+            limits.getClass().getMethod("maxNameLength", int.class).invoke(limits, Integer.MAX_VALUE);
+        } catch (ReflectiveOperationException hasNoLimit) {
+            return limits.build();
+        }
+        return limits.build();
     }
 
     private static JsonMapper.Builder common(JsonMapper.Builder builder) {
@@ -140,7 +152,7 @@ final class Jackson2Mappers extends Jackson {
                 chosen = chosen.with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
             }
             try {
-                return chosen.readValue(json);
+                return hasSurrogate(json) ? chosen.readValue(charactersOf(json)) : chosen.readValue(json);
             } catch (IOException | RuntimeException refused) {
                 throw translate(refused);
             }

@@ -347,6 +347,13 @@ final class JsonCodecTest {
                 "{'note':'é/\\n\\uD83C\\uDF75 \\uD83C','byName':{'\\uD83C\\uDF75':'\\uDF75'},'bytes':'AQ==','path':'a'}");
     }
 
+    @Test
+    void anyTextIsAKey() {
+        var texts = new Texts(null, Map.of("cut \uD83C", 'a', "k".repeat(60_000), 'b'), null, null);
+
+        codecsOf(Texts.class).forEach(codec -> assertEquals(texts, codec.decode(codec.encode(texts))));
+    }
+
     record Payment(Map<String, Object> attributes) {}
 
     @Test

@@ -32,8 +32,6 @@ class EmbeddingPageTest {
                 import io.paxos.typed.*;
                 import java.util.concurrent.*;
                 import java.util.function.Supplier;
-                import tools.jackson.databind.DeserializationFeature;
-                import tools.jackson.databind.json.JsonMapper;
 
                 final class Embedding {
                     record Order(String item, int count) {}
