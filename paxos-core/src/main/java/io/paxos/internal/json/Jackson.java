@@ -2,12 +2,8 @@
 package io.paxos.internal.json;
 
 import static io.paxos.internal.base.Checks.checkState;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.internal.base.jvm.OldestVersions;
-import java.io.ByteArrayInputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
 import java.lang.reflect.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,23 +74,6 @@ abstract class Jackson {
     /** Any other module could change the bytes, merely because a dependency has brought it. */
     static boolean isUsed(Object module) {
         return USED_MODULES.matcher(module.getClass().getName()).matches();
-    }
-
-    /**
-     * Returns whether the text may have an escaped surrogate. Jackson's parsers of bytes treat one in a map's key
-     * differently in each version, and its parsers of characters do not.
-     */
-    static boolean hasSurrogate(byte[] json) {
-        for (int i = 0; i < json.length - 2; i++) {
-            if (json[i] == '\\' && json[i + 1] == 'u' && (json[i + 2] == 'D' || json[i + 2] == 'd')) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    static Reader charactersOf(byte[] json) {
-        return new InputStreamReader(new ByteArrayInputStream(json), UTF_8.newDecoder());
     }
 
     abstract int majorVersion();

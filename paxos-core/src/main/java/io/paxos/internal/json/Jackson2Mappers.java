@@ -43,8 +43,8 @@ final class Jackson2Mappers extends Jackson {
 
         private static final JsonMapper MAPPER = common(JsonMapper.builder(JsonFactory.builder()
                         .streamReadConstraints(readLimits())
-.disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-.disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                        .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+                        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                         .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                         .build()))
                 .annotationIntrospector(new Jackson2Introspector(SCALARS))
@@ -152,7 +152,9 @@ final class Jackson2Mappers extends Jackson {
                 chosen = chosen.with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
             }
             try {
-                return hasSurrogate(json) ? chosen.readValue(charactersOf(json)) : chosen.readValue(json);
+                return EscapedSurrogates.mayOccurIn(json)
+                        ? chosen.readValue(EscapedSurrogates.resolve(json))
+                        : chosen.readValue(json);
             } catch (IOException | RuntimeException refused) {
                 throw translate(refused);
             }

@@ -41,13 +41,13 @@ final class Jackson3Mappers extends Jackson {
                         .streamReadConstraints(StreamReadConstraints.builder()
                                 .maxNestingDepth(JsonOutline.DEPTH_MAX)
                                 .maxStringLength(Integer.MAX_VALUE)
-.maxNameLength(Integer.MAX_VALUE)
+                                .maxNameLength(Integer.MAX_VALUE)
                                 .build())
                         .streamWriteConstraints(StreamWriteConstraints.builder()
                                 .maxNestingDepth(JsonOutline.DEPTH_MAX)
                                 .build())
                         .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
-.disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+                        .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
                         .build()))
                 .annotationIntrospector(new Jackson3Introspector(SCALARS))
                 .addModules(MapperBuilder.findModules().stream()
@@ -140,7 +140,9 @@ final class Jackson3Mappers extends Jackson {
                 chosen = chosen.with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
             }
             try {
-                return hasSurrogate(json) ? chosen.readValue(charactersOf(json)) : chosen.readValue(json);
+                return EscapedSurrogates.mayOccurIn(json)
+                        ? chosen.readValue(EscapedSurrogates.resolve(json))
+                        : chosen.readValue(json);
             } catch (RuntimeException refused) {
                 throw translate(refused);
             }

@@ -6,6 +6,7 @@ import io.paxos.internal.json.Scalar.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,13 @@ import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.deser.std.StdScalarDeserializer;
+import tools.jackson.databind.ext.jdk8.Jdk8OptionalDeserializer;
+import tools.jackson.databind.jsontype.TypeDeserializer;
+import tools.jackson.databind.module.SimpleDeserializers;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.type.CollectionType;
 import tools.jackson.databind.type.MapType;
+import tools.jackson.databind.type.ReferenceType;
 import tools.jackson.databind.util.AccessPattern;
 
 /** Makes Jackson 3 read each value exactly, by the {@link Scalars} and the {@link ReadRules}. */
@@ -42,6 +47,7 @@ final class Jackson3Readers extends ValueDeserializerModifier {
             @Override
             public void setupModule(SetupContext context) {
                 super.setupModule(context);
+                context.addDeserializers(new OptionalReaders());
                 context.addKeyDeserializers((type, config, unused) -> keyReaderOf(type, scalars, mapper));
             }
         };
@@ -197,6 +203,37 @@ final class Jackson3Readers extends ValueDeserializerModifier {
             return ReadOptions.fillsCollections(context.getAttribute(ReadOptions.class))
                     ? getEmptyValue(context)
                     : null;
+        }
+    }
+
+    private static final class OptionalReaders extends SimpleDeserializers {
+        @Override
+        public @Nullable ValueDeserializer<?> findReferenceDeserializer(
+                ReferenceType type,
+                DeserializationConfig config,
+                BeanDescription.Supplier unused,
+                @Nullable TypeDeserializer kinds,
+                @Nullable ValueDeserializer<?> content) {
+            return type.hasRawClass(Optional.class)
+                    ? new OptionalReader(new Jdk8OptionalDeserializer(type, null, kinds, content))
+                    : null;
+        }
+    }
+
+    /** Jackson 3.0 gives a missing {@code Optional} null, and later versions an empty one. */
+    private static final class OptionalReader extends DelegatingDeserializer {
+        OptionalReader(ValueDeserializer<?> reader) {
+            super(reader);
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
+            return new OptionalReader(reader);
+        }
+
+        @Override
+        public Object getAbsentValue(DeserializationContext context) {
+            return Optional.empty();
         }
     }
 

@@ -349,7 +349,7 @@ final class JsonCodecTest {
 
     @Test
     void anyTextIsAKey() {
-        var texts = new Texts(null, Map.of("cut \uD83C", 'a', "k".repeat(60_000), 'b'), null, null);
+        var texts = new Texts(null, Map.of("\\uD83C cut \uD83C", 'a', "k".repeat(60_000), 'b'), null, null);
 
         codecsOf(Texts.class).forEach(codec -> assertEquals(texts, codec.decode(codec.encode(texts))));
     }

@@ -15,7 +15,9 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.paxos.build.GoldenFile;
 import io.paxos.internal.base.LossyValueException;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -88,6 +90,15 @@ final class TableJsonTest {
     @Test
     void aRowOfEitherJacksonIsReadWithEachClassPath() {
         assertReadFromEachVersion(AWKWARD);
+    }
+
+    @Test
+    void theSampleOfTheSecondFormatIsWrittenAndRead() throws IOException {
+        byte[] sample = GoldenFile.read("json", "row-v2.hex");
+
+        assertRead(AWKWARD, sample);
+        tableFormatsOf(Awkward.class)
+                .forEach(format -> assertEquals(text(sample), text(format.encode(AWKWARD, () -> true))));
     }
 
     record Payment(

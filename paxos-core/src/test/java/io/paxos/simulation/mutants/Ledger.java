@@ -60,6 +60,7 @@ final class Ledger {
         all.addAll(SkipMutants.all());
         all.addAll(RecoveryMutants.all());
         all.addAll(SwitchMutants.all());
+        all.addAll(JsonMutants.all());
         return all;
     }
 }

@@ -147,7 +147,8 @@ class UndoneCommandUpgradeIT {
     /** Also sends a good command, whose result is the total. */
     private void sendHalfEmoji(int index, Class<? extends Outcome> outcome, long expectedTotal) {
         try (PaxosClient client = connect(index)) {
-            assertInstanceOf(outcome, client.execute(Codec.LONG.encode(0L), TIMEOUT).join());
+            assertInstanceOf(
+                    outcome, client.execute(Codec.LONG.encode(0L), TIMEOUT).join());
             assertEquals(expectedTotal, Codec.LONG.decode(client.submitAndWait(Codec.LONG.encode(1L), TIMEOUT)));
         }
     }
