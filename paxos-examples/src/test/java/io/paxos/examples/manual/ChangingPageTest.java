@@ -268,6 +268,29 @@ class ChangingPageTest {
                 .assertUpgradesFrom(resources.resolve("shop-1.txt")));
     }
 
+    record OrderWithZero(String type, long cents, long discount) {}
+
+    private static <C> StateMachineCheck<?> checkOf(Class<C> type, int release, C command) {
+        Codecs<C, Long, C, Long> codecs = Codecs.of(Codec.json(type), Codec.LONG);
+        return StateMachineCheck.of(
+                () -> ValueMachine.of(codecs, 0L, Codec.LONG, (count, order) -> new Transition<>(count + 1, count))
+                        .withRelease(release),
+                codecs.commands(),
+                random -> command);
+    }
+
+    @Test
+    void theCheckFindsANewFieldThatCannotBeNull(@TempDir Path resources) {
+        checkOf(OldOrder.class, 1, new OldOrder("Order", 5)).recordTo(resources.resolve("shop-1.txt"));
+        var check = checkOf(OrderWithZero.class, 2, new OrderWithZero("Order", 5, 0));
+
+        var failure =
+                assertThrows(AssertionError.class, () -> check.assertUpgradesFrom(resources.resolve("shop-1.txt")));
+
+        assertEquals(
+                "a new command or field is not declared", failure.getMessage().split(":", 2)[0]);
+    }
+
     @Test
     void aReleaseIsRolledBackAndThenConfirmed() throws InterruptedException {
         try (TestCluster<StateMachine> cluster = TestCluster.<StateMachine>builder(OldShop::new)

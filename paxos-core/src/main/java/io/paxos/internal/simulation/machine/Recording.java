@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 /**
  * The behavior of one release of a state machine, which a later release must repeat. {@link RecordingFile} stores it.
  *
- * @param isLenient whether {@code validate} accepts a JSON command with an unknown property
+ * @param isLenient whether {@code validate} accepts a JSON command with an unknown property of 0. Null would prove
+ *     too little, because {@code Codec.json} accepts no other default value
  */
 public record Recording(int release, boolean isOnDisk, boolean isLenient, List<RecordedStep> steps) {
 
@@ -47,7 +48,7 @@ public record Recording(int release, boolean isOnDisk, boolean isLenient, List<R
                 .map(command -> JsonText.of(command.bytes()))
                 .filter(text -> text.contains("{\"") && machine.hasValidation())
                 .limit(1)
-                .map(text -> JsonText.bytesOf(text.replaceFirst("\\{", "{\"unknownProperty\":null,")))
+                .map(text -> JsonText.bytesOf(text.replaceFirst("\\{", "{\"unknownProperty\":0,")))
                 .anyMatch(machine::accepts);
         return new Recording(machine.release(), subject.isOnDisk(), isLenient, steps);
     }
