@@ -19,10 +19,10 @@ abstract class Jackson {
 
     /** Converts the values of one type. Thread-safe. */
     interface Binding {
-        /** @throws BindingException if Jackson or the application's code refuses the value */
+        /** Returns the JSON, or throws a {@link BindingException}. */
         byte[] write(Object value);
 
-        /** @throws BindingException if Jackson or the application's code refuses the text */
+        /** Returns the value, or throws a {@link BindingException}. */
         @Nullable
         Object read(byte[] json, @Nullable ReadOptions options);
     }

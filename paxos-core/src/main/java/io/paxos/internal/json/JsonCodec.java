@@ -66,7 +66,7 @@ public final class JsonCodec<T> {
         return read(json, null);
     }
 
-    /** @throws IgnoredFieldException if the type lacks a field that has a value */
+    /** Like {@link #decode}, but throws an {@link IgnoredFieldException} for an unknown field that has a value. */
     public T decodeWhole(byte[] json) {
         Decoded<T> decoded = decodeWithLosses(json);
         if (!decoded.lost().isEmpty()) {

@@ -25,6 +25,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalQuery;
 import java.util.ArrayList;
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 /** The spelling of dates and times. A field with {@code @JsonFormat} is also read in that format, but never written. */
 @SuppressWarnings("JavaUtilDate") // Applications store such values.
 final class TimeScalars {
-    private static final int NANOS_PER_MILLI = 1_000_000;
 
     private TimeScalars() {}
 
@@ -120,7 +120,8 @@ final class TimeScalars {
     private static <T extends Date> Scalar date(Class<T> type) {
         boolean hasNanos = type.getSimpleName().equals("Timestamp");
         Function<Instant, T> ofInstant = instant -> {
-            checkArgument(hasNanos || instant.getNano() % NANOS_PER_MILLI == 0, "a part of a millisecond");
+            checkArgument(
+                    hasNanos || instant.truncatedTo(ChronoUnit.MILLIS).equals(instant), "a part of a millisecond");
             try {
                 return hasNanos
                         ? type.cast(type.getMethod("from", Instant.class).invoke(null, instant))

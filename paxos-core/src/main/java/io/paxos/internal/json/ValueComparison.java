@@ -80,7 +80,10 @@ final class ValueComparison {
         }
         ValueShape shape = ValueShape.of(type);
         Difference difference = compareParts(shape, value, copy);
-        return difference != null || shape.isComplete() || looksEqual(shape, value, copy) ? difference : OTHER_VALUE;
+        if (difference != null || shape.isComplete()) {
+            return difference;
+        }
+        return looksEqual(shape, value, copy) ? null : OTHER_VALUE;
     }
 
     @SuppressWarnings("ReferenceEquality") // The same pair is being compared, or has been.
