@@ -55,8 +55,8 @@ final class ReleaseMutants {
                                 .in(
                                         TABLES,
                                         "ReleaseCodec.writeSection(agreedRelease, out);\n"
-                                                + "            sessions.writeClientsTo(out);",
-                                        "sessions.writeClientsTo(out);")
+                                                + "            FormatSection.write(",
+                                        "FormatSection.write(")
                                 .caughtBy(
                                         TABLES_TEST + "theChildOfASplitInheritsTheRelease",
                                         "the child soon follows the other groups of its host"),

@@ -29,6 +29,12 @@ final class SwitchMutants {
                 Mutant.of("snapshot-forgets-switch", "R6", "a restored replica applies commands with the old rules")
                         .in("ReplicatedTables", "tables.usesNewFormats = usesNewFormats;", "")
                         .caughtBy(LOG + "aSnapshotKeepsTheSwitch", SCRIPTED),
+                Mutant.of("child-forgets-switch", "R6", "the child of a split begins with the old rules")
+                        .in(
+                                "ReplicatedTables",
+                                "FormatSection.write(usesNewFormats, out);\n            sessions.",
+                                "sessions.")
+                        .caughtBy(LOG + "theChildOfASplitInheritsTheSwitch", SCRIPTED),
                 Mutant.of("old-log-gets-new-rules", "C1", "a replay fails at a half command from before the switch")
                         .in("CurrentSlot", "if (tables.usesNewFormats) {", "if (number > 0) {")
                         .caughtBy(LOG + "aCommandBeforeTheSwitchKeepsItsFirstHalf", SCRIPTED),
