@@ -55,8 +55,9 @@ final class ReleaseMutants {
                                 .in(
                                         TABLES,
                                         "ReleaseCodec.writeSection(agreedRelease, out);\n"
-                                                + "            FormatSection.write(",
-                                        "FormatSection.write(")
+                                                + "            FormatSection.write(usesNewFormats, out);\n"
+                                                + "            sessions.",
+                                        "FormatSection.write(usesNewFormats, out); sessions.")
                                 .caughtBy(
                                         TABLES_TEST + "theChildOfASplitInheritsTheRelease",
                                         "the child soon follows the other groups of its host"),
