@@ -26,7 +26,7 @@ public record Objection(Cause cause, String reason) {
         return new Objection(Cause.INVALID, reason);
     }
 
-    /** @param detail names the field */
+    /** Returns the objection to a command with an unknown field, which the detail names. */
     public static Objection unknownField(String detail) {
         String rest = detail + "; upgrade the nodes, or omit the field";
         return new Objection(Cause.UNKNOWN_FIELD, RefusalTexts.textOf(RefusalCause.UNKNOWN_FIELD, rest));
