@@ -55,8 +55,8 @@ final class SessionMutants {
                 Mutant.of("thrown-is-skipped", "C1", "a command is skipped if the state machine throws")
                         .in(
                                 "CurrentSlot",
-                                "// Only the applier of ordinary commands can continue in the middle of a slot.",
-                                "if (number > 0) { return new byte[0]; }")
+                                "} catch (Throwable thrown) {",
+                                "} catch (Throwable thrown) { if (number > 0) { return new byte[0]; }")
                         .caughtBy(
                                 "LogApplierTest#stateMachineExceptionStopsApplyingAndKeepsTheAppliedSlot",
                                 "the supplied state machines do not throw"),
