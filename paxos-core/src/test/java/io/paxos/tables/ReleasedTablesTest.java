@@ -56,6 +56,7 @@ class ReleasedTablesTest {
         "jackson-2, ONLY_2, ONLY_2",
         "jackson-2, ONLY_2, ONLY_3",
         "jackson-2, ONLY_2, BOTH",
+        "jackson-3, BOTH, ONLY_2",
         "jackson-3, BOTH, ONLY_3",
         "jackson-3, BOTH, BOTH"
     })
