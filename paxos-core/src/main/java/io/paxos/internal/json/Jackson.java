@@ -84,6 +84,11 @@ abstract class Jackson {
     /** Returns the binding with which library 0.6.0 writes and reads the rows of tables. */
     abstract Binding bindFirstFormat(Class<?> type);
 
+    /** Returns that binding, and any that imitate the other version. */
+    List<Binding> bindFirstFormats(Class<?> type) {
+        return List.of(bindFirstFormat(type));
+    }
+
     /** Makes a member accessible with Jackson's rights, and returns whether that has worked. */
     abstract boolean tryOpen(Member member);
 }

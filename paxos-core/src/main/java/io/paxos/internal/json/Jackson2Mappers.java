@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.lang.reflect.Member;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -123,6 +124,15 @@ final class Jackson2Mappers extends Jackson {
     @Override
     Binding bindFirstFormat(Class<?> type) {
         return new Jackson2Binding(FirstFormat.MAPPER.writer(), FirstFormat.MAPPER.readerFor(type));
+    }
+
+    /** Jackson 3 stores an enum's label, which may be the name of another constant. */
+    @Override
+    List<Binding> bindFirstFormats(Class<?> type) {
+        var byLabel = new Jackson2Binding(
+                FirstFormat.MAPPER.writer().with(SerializationFeature.WRITE_ENUMS_USING_TO_STRING),
+                FirstFormat.MAPPER.readerFor(type).with(DeserializationFeature.READ_ENUMS_USING_TO_STRING));
+        return List.of(bindFirstFormat(type), byLabel);
     }
 
     @Override

@@ -170,7 +170,7 @@ public final class TableJson<T> {
         List<Jackson.Binding> bindings = firstFormats;
         if (bindings == null) {
             bindings = present.stream()
-                    .map(jackson -> jackson.bindFirstFormat(type))
+                    .flatMap(jackson -> jackson.bindFirstFormats(type).stream())
                     .toList();
             firstFormats = bindings;
         }
