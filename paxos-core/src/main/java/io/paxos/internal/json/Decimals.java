@@ -20,6 +20,9 @@ abstract class Decimals {
     /** Keeps a short text such as 1e999999999 from filling the heap. */
     private static final int INTEGER_DIGITS_MAX = 1_000;
 
+    /** A normal double holds each number with at most this many digits. */
+    private static final int CERTAIN_DIGITS = 15;
+
     private static final int OLD_DOUBLE_DIGITS_MAX = 18;
     private static final int OLD_FLOAT_DIGITS_MAX = 9;
     private static final Pattern SCIENTIFIC = Pattern.compile("-?[1-9]\\.[0-9]+E-?[0-9]+");
@@ -74,7 +77,8 @@ abstract class Decimals {
     }
 
     private boolean isDouble(String text, double value) {
-        return isSameNumber(text, value, shortestText(value), OLD_DOUBLE_DIGITS_MAX);
+        boolean isShort = text.length() <= CERTAIN_DIGITS && Math.abs(value) >= Double.MIN_NORMAL && Double.isFinite(value);
+        return isShort || isSameNumber(text, value, shortestText(value), OLD_DOUBLE_DIGITS_MAX);
     }
 
     private static boolean isSameNumber(String text, double value, String shortest, int oldDigitsMax) {

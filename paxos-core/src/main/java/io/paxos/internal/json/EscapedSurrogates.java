@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Resolves the escapes of surrogates before Jackson sees them. Some of its versions refuse half an emoji in a map's
+ * Resolves the escapes of surrogates in a text that Jackson has refused. Some of its versions refuse half an emoji in a map's
  * key. A caller's text could then keep a node from saving its state, or fail a command on only some nodes.
  */
 final class EscapedSurrogates {

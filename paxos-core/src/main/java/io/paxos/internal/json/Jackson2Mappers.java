@@ -162,11 +162,20 @@ final class Jackson2Mappers extends Jackson {
                 chosen = chosen.with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
             }
             try {
-                return EscapedSurrogates.mayOccurIn(json)
-                        ? chosen.readValue(EscapedSurrogates.resolve(json))
-                        : chosen.readValue(json);
+                return readWith(chosen, json);
             } catch (IOException | RuntimeException refused) {
                 throw translate(refused);
+            }
+        }
+
+        private static @Nullable Object readWith(ObjectReader chosen, byte[] json) throws IOException {
+            try {
+                return chosen.readValue(json);
+            } catch (JacksonException refused) {
+                if (!EscapedSurrogates.mayOccurIn(json)) {
+                    throw refused;
+                }
+                return chosen.readValue(EscapedSurrogates.resolve(json));
             }
         }
 

@@ -140,11 +140,20 @@ final class Jackson3Mappers extends Jackson {
                 chosen = chosen.with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
             }
             try {
-                return EscapedSurrogates.mayOccurIn(json)
-                        ? chosen.readValue(EscapedSurrogates.resolve(json))
-                        : chosen.readValue(json);
+                return readWith(chosen, json);
             } catch (RuntimeException refused) {
                 throw translate(refused);
+            }
+        }
+
+        private static @Nullable Object readWith(ObjectReader chosen, byte[] json) {
+            try {
+                return chosen.readValue(json);
+            } catch (JacksonException refused) {
+                if (!EscapedSurrogates.mayOccurIn(json)) {
+                    throw refused;
+                }
+                return chosen.readValue(EscapedSurrogates.resolve(json));
             }
         }
 

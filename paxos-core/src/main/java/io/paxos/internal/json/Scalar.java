@@ -101,8 +101,17 @@ record Scalar(
         return type.isPrimitive() ? Array.get(Array.newInstance(type, 1), 0) : Scalars.EMPTY_OPTIONALS.get(type);
     }
 
-    /** Returns an array of this primitive type. */
+    /** Returns an array of this primitive type. Reflection is too slow for the frequent ones. */
     Object arrayOf(List<Object> elements) {
+        if (type == long.class) {
+            return elements.stream().mapToLong(Long.class::cast).toArray();
+        }
+        if (type == int.class) {
+            return elements.stream().mapToInt(Integer.class::cast).toArray();
+        }
+        if (type == double.class) {
+            return elements.stream().mapToDouble(Double.class::cast).toArray();
+        }
         Object array = Array.newInstance(type, elements.size());
         for (int i = 0; i < elements.size(); i++) {
             Array.set(array, i, elements.get(i));

@@ -41,6 +41,7 @@ final class Scalars {
     static final List<Class<?>> PRIMITIVE_ARRAYS =
             List.of(boolean[].class, short[].class, int[].class, long[].class, float[].class, double[].class);
 
+    private static final int UUID_CHARS = 36;
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 
     private final Map<Class<?>, Scalar> byType = new HashMap<>();
@@ -179,9 +180,8 @@ final class Scalars {
     }
 
     private static UUID parseUuid(String text) {
-        UUID id = UUID.fromString(text);
-        checkArgument(id.toString().equalsIgnoreCase(text), "a short form");
-        return id;
+        checkArgument(text.length() == UUID_CHARS, "a short form");
+        return UUID.fromString(text);
     }
 
     private static TimeZone parseTimeZone(String text) {

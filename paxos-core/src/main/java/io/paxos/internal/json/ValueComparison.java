@@ -3,10 +3,13 @@ package io.paxos.internal.json;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
 import java.net.URL;
+import java.time.Instant;
 import java.util.Calendar;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +18,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.UUID;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +62,11 @@ final class ValueComparison {
             return otherClass(value, copy);
         }
         Class<?> type = value.getClass();
-        if (type == String.class || type == Long.class || type == Integer.class) {
-            return value.equals(copy) ? null : type == copy.getClass() ? OTHER_VALUE : otherClass(value, copy);
+        if (isAtom(value)) {
+            if (type != copy.getClass()) {
+                return otherClass(value, copy);
+            }
+            return value.equals(copy) ? null : OTHER_VALUE;
         }
         if (value instanceof Collection<?> elements && copy instanceof Collection<?> copies) {
             return compareCollections(elements, copies);
@@ -84,6 +91,17 @@ final class ValueComparison {
             return difference;
         }
         return looksEqual(shape, value, copy) ? null : OTHER_VALUE;
+    }
+
+    /** Returns true for the frequent types whose {@code equals} is exact. */
+    private static boolean isAtom(@Nullable Object value) {
+        return value instanceof String
+                || value instanceof Long
+                || value instanceof Integer
+                || value instanceof Double
+                || value instanceof BigDecimal
+                || value instanceof UUID
+                || value instanceof Instant;
     }
 
     @SuppressWarnings("ReferenceEquality") // The same pair is being compared, or has been.
@@ -114,7 +132,7 @@ final class ValueComparison {
                     && calendar.getTimeZone().equals(((Calendar) copy).getTimeZone());
         }
         // URL.equals asks the DNS.
-        return shape.hasEquals() && !(value instanceof URL)
+        return (shape.hasEquals() && !(value instanceof URL))
                 ? value.equals(copy)
                 : value.toString().equals(copy.toString());
     }
@@ -147,6 +165,9 @@ final class ValueComparison {
             return OTHER_VALUE;
         }
         boolean sorts = !ValueOrder.isOrdered(value);
+        if (sorts && copy instanceof HashMap && hasEqualAtoms(value, copy)) {
+            return compareContainers(value, copy, value.keySet());
+        }
         List<Map.Entry<?, ?>> entries = ValueOrder.entriesOf(value, sorts);
         List<Map.Entry<?, ?>> copies = ValueOrder.entriesOf(copy, sorts);
         Difference difference = compareContainers(value, copy, value.keySet());
@@ -158,6 +179,17 @@ final class ValueComparison {
             difference = below == null ? null : below.below("." + entries.get(i).getKey());
         }
         return difference;
+    }
+
+    /** Saves the sorting of both maps. A difference is left to the sorted comparison, which names one key on all nodes. */
+    private boolean hasEqualAtoms(Map<?, ?> value, Map<?, ?> copy) {
+        for (Map.Entry<?, ?> entry : value.entrySet()) {
+            Object element = entry.getValue();
+            if (!isAtom(entry.getKey()) || !isAtom(element) || compare(element, copy.get(entry.getKey())) != null) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Compares what a collection has besides its elements: a comparator, or the fields of a subclass. */

@@ -52,7 +52,7 @@ final class DrawnTypes {
             "@JsonFormat(shape = JsonFormat.Shape.STRING)");
 
     /** @param values draws an expression of this type */
-    record Type(String name, Supplier<String> values) {}
+    record DrawnType(String name, Supplier<String> values) {}
 
     private final Random random;
     private final boolean hasHashOrder;
@@ -71,7 +71,7 @@ final class DrawnTypes {
         this.hasOddTypes = hasOddTypes;
     }
 
-    List<Type> scalars() {
+    List<DrawnType> scalars() {
         return List.of(
                 type("Boolean", () -> "" + random.nextBoolean()),
                 type("Byte", () -> "(byte) " + (byte) whole()),
@@ -103,8 +103,8 @@ final class DrawnTypes {
                 type("java.sql.Timestamp", () -> "java.sql.Timestamp.from(" + time() + ".toInstant())"));
     }
 
-    private static Type type(String name, Supplier<String> values) {
-        return new Type(name, values);
+    private static DrawnType type(String name, Supplier<String> values) {
+        return new DrawnType(name, values);
     }
 
     private long whole() {
@@ -134,12 +134,12 @@ final class DrawnTypes {
         return choices[random.nextInt(choices.length)];
     }
 
-    Type scalar() {
-        List<Type> all = scalars();
+    DrawnType scalar() {
+        List<DrawnType> all = scalars();
         return all.get(random.nextInt(all.size()));
     }
 
-    Type any(int depth) {
+    DrawnType any(int depth) {
         if (depth == 0 || random.nextInt(3) == 0) {
             return scalar();
         }
@@ -166,20 +166,20 @@ final class DrawnTypes {
         };
     }
 
-    private static Type wrap(String generic, Type content, Function<Type, String> values) {
+    private static DrawnType wrap(String generic, DrawnType content, Function<DrawnType, String> values) {
         return type(generic + "<" + content.name + ">", () -> values.apply(content));
     }
 
-    Type listOf(Type element) {
+    DrawnType listOf(DrawnType element) {
         return wrap("List", element, this::several);
     }
 
-    Type setOf(Type element) {
+    DrawnType setOf(DrawnType element) {
         String kind = hasHashOrder ? "HashSet" : "LinkedHashSet";
         return wrap("Set", element, each -> "new " + kind + "<" + each.name + ">(" + several(each) + ")");
     }
 
-    Type mapOf(Type key, Type value) {
+    DrawnType mapOf(DrawnType key, DrawnType value) {
         String arguments = "<" + key.name + ", " + value.name + ">";
         String kind = hasHashOrder ? "HashMap" : "LinkedHashMap";
         return type(
@@ -187,25 +187,25 @@ final class DrawnTypes {
                 () -> "fill(new " + kind + arguments + "(), " + several(key) + ", " + several(value) + ")");
     }
 
-    private String several(Type element) {
+    private String several(DrawnType element) {
         return Stream.generate(element.values)
                 .limit(random.nextInt(4))
                 .collect(Collectors.joining(", ", "Drawn.<" + element.name + ">list(", ")"));
     }
 
-    private Type sealed(int depth) {
+    private DrawnType sealed(int depth) {
         String name = "Sealed" + names++;
         source.append("sealed interface ").append(name).append(" {}\n");
-        Type first = record(depth, " implements " + name);
-        Type second = record(depth, " implements " + name);
+        DrawnType first = record(depth, " implements " + name);
+        DrawnType second = record(depth, " implements " + name);
         return type(name, () -> oneOf(first, second).values.get());
     }
 
-    Type record(int depth, String parents) {
-        List<Type> fields =
+    DrawnType record(int depth, String parents) {
+        List<DrawnType> fields =
                 Stream.generate(() -> any(depth)).limit(random.nextInt(5)).toList();
         List<String> components = new ArrayList<>();
-        for (Type field : fields) {
+        for (DrawnType field : fields) {
             int index = components.size();
             String annotation = random.nextInt(5) > 0
                     ? ""
@@ -220,7 +220,7 @@ final class DrawnTypes {
     }
 
     /** Returns a record whose only component has the given type. */
-    Type holderOf(Type field) {
+    DrawnType holderOf(DrawnType field) {
         String name = declare(field.name + " value", "");
         return type(name, () -> "new " + name + "(" + field.values.get() + ")");
     }
@@ -232,7 +232,7 @@ final class DrawnTypes {
     }
 
     /** Adds a value to the result of {@link #compile}. */
-    void addValue(Type type) {
+    void addValue(DrawnType type) {
         source.append("public static Object value%d() { return %s; }\n".formatted(valueCount++, type.values.get()));
     }
 

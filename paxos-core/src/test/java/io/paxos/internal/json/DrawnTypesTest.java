@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.base.LossyValueException;
-import io.paxos.internal.json.DrawnTypes.Type;
+import io.paxos.internal.json.DrawnTypes.DrawnType;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ final class DrawnTypesTest {
     private List<Object> drawRecords(boolean hasHashOrder, boolean hasOddTypes) throws Exception {
         var types = new DrawnTypes(new Random(4 * SEED + (hasHashOrder ? 1 : 0)), hasHashOrder, hasOddTypes);
         for (int i = 0; i < TYPES; i++) {
-            Type type = types.record(3, "");
+            DrawnType type = types.record(3, "");
             for (int j = 0; j < VALUES_PER_TYPE; j++) {
                 types.addValue(type);
             }
@@ -116,13 +116,13 @@ final class DrawnTypesTest {
     @Test
     void aChangedTypeNeverChangesAValue() throws Exception {
         var types = new DrawnTypes(new Random(SEED), false, false);
-        for (Type scalar : types.scalars()) {
-            for (Type field : List.of(
+        for (DrawnType scalar : types.scalars()) {
+            for (DrawnType field : List.of(
                     scalar,
                     types.listOf(scalar),
                     types.setOf(scalar),
                     types.mapOf(scalar, types.scalars().get(0)))) {
-                Type holder = types.holderOf(field);
+                DrawnType holder = types.holderOf(field);
                 for (int i = 0; i < (field.equals(scalar) ? 6 : 1); i++) {
                     types.addValue(holder);
                 }
