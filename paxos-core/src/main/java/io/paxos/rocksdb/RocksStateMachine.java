@@ -129,7 +129,8 @@ public abstract class RocksStateMachine<C, R, Q, A> extends TypedStateMachine<C,
     public Optional<String> checkTogether(List<C> commands) {
         return tryInOrder(
                 commands,
-                (command, entry) -> Optional.of(runCommand(command, entry)).filter(result -> running.isRefused()),
+                (command, entry) -> Optional.of(requireLosslessResult(runCommand(command, entry)))
+                        .filter(result -> running.isRefused()),
                 () -> endCommand(true));
     }
 

@@ -231,7 +231,8 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
         database().control("SAVEPOINT paxos_trial");
         Optional<String> refusal = tryInOrder(
                 commands,
-                (command, entry) -> Optional.of(execute(command, entry)).filter(result -> running.isRefused()),
+                (command, entry) -> Optional.of(requireLosslessResult(execute(command, entry)))
+                        .filter(result -> running.isRefused()),
                 () -> database().control("ROLLBACK TO paxos_trial"));
         database().control("RELEASE paxos_trial");
         return refusal;

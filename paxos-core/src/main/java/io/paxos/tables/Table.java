@@ -133,7 +133,7 @@ public final class Table<K, V> {
         }
     }
 
-    /** Refuses a value that could not be read again. The JSON codec checks that itself, and also compares the values. */
+    /** Refuses a value that could not be read again. The JSON codec checks that itself, and compares too. */
     byte[] encodeValue(V value) {
         byte[] bytes;
         try {

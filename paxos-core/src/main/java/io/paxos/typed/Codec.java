@@ -109,14 +109,15 @@ public final class Codec<T> {
     }
 
     /**
-     * Returns the library's JSON codec for a class. It needs Jackson 3 or Jackson 2, and gives the same bytes with both.
-     * Keep it in a constant.
+     * Returns the library's JSON codec for a class. It needs Jackson 3 or Jackson 2, and gives the same bytes with
+     * both. Keep it in a constant.
      *
      * <p><b>A value is read back equal, or {@link #encode} refuses it and names the field.</b> Annotations that name a
      * field count, and those that hide or format one do not. A sealed interface needs no annotation.
      *
      * <p>{@link #decode} converts no value. It gives a missing field null, 0 or false, and refuses an unknown field
-     * unless that is null. For results and answers, {@link Codecs} skips unknown fields, so that old clients keep working.
+     * unless that is null. For results and answers, {@link Codecs} skips unknown fields, so that old clients keep
+     * working.
      *
      * @throws IllegalStateException if the application has neither Jackson 3 nor Jackson 2
      */
@@ -124,6 +125,18 @@ public final class Codec<T> {
         var json = new JsonCodec<>(type);
         Codec<T> replies = new Codec<>(json::encode, json::decode, null, json, null);
         return new Codec<>(json::encode, json::decodeWhole, null, json, replies);
+    }
+
+    /** Throws if this is the library's JSON codec, and refuses the value. */
+    void requireLossless(T value) {
+        if (json != null) {
+            var unused = encode(value);
+        }
+    }
+
+    /** Returns whether this is the library's JSON codec, for a type that can hold values of any class. */
+    boolean isOpenJson() {
+        return json != null && json.isOpen();
     }
 
     /** Returns a codec that skips unknown fields, if this is the library's JSON codec. */

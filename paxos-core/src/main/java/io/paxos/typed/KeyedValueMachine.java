@@ -152,6 +152,7 @@ public final class KeyedValueMachine<S, C, R, Q, A> extends KeyedTypedStateMachi
                     byte[] changed = tried.get(key);
                     S value = changed == null ? state(key) : definition.states().decode(changed);
                     Transition<S, R> transition = definition.step().apply(value, command, entry);
+                    requireLosslessResult(transition.result());
                     tried.put(key, definition.states().encode(transition.state()));
                     return definition.refusalIn(transition);
                 },

@@ -151,14 +151,9 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     /** Like {@link #of(Codecs, Object, Codec, BiFunction)}, for a step that needs the position or agreed time. */
     public static <S, C, R, Q, A> ValueMachine<S, C, R, Q, A> of(
             Codecs<C, R, Q, A> codecs, S initial, Codec<S> states, Step<S, C, R> step) {
+        Objects.requireNonNull(states, "states").requireLossless(Objects.requireNonNull(initial, "initial"));
         return new ValueMachine<>(
-                new Definition<>(
-                        codecs,
-                        Objects.requireNonNull(initial, "initial"),
-                        Objects.requireNonNull(states, "states"),
-                        Objects.requireNonNull(step, "step"),
-                        null,
-                        Duration.ZERO),
+                new Definition<>(codecs, initial, states, Objects.requireNonNull(step, "step"), null, Duration.ZERO),
                 (state, query) -> {
                     throw new UnsupportedOperationException("this machine answers no queries; call withQueries");
                 },
@@ -325,8 +320,19 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         Transition<S, R> transition = stepCheck.checksCommand(input)
                 ? stepCheck.run(input, () -> definition.apply(input, command, entry))
                 : definition.apply(input, command, entry);
-        state = transition.state();
+        state = requireStorable(transition.state());
         return transition.result();
+    }
+
+    /**
+     * A field such as an {@code Object} can make a state unfit for snapshots at any command. Only the type selects this
+     * check, so all members fail the same commands. For other types, it would cost much and find little.
+     */
+    private S requireStorable(S next) {
+        if (definition.states.isOpenJson()) {
+            definition.states.requireLossless(next);
+        }
+        return next;
     }
 
     @Override
@@ -385,7 +391,8 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
                 (command, entry) -> {
                     S before = Objects.requireNonNullElseGet(tried.get(), start);
                     Transition<S, R> transition = definition.step.apply(before, command, entry);
-                    tried.set(transition.state());
+                    requireLosslessResult(transition.result());
+                    tried.set(requireStorable(transition.state()));
                     return definition.refusalIn(transition);
                 },
                 () -> tried.set(null));

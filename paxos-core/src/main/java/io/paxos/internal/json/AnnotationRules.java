@@ -11,6 +11,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreType;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonKey;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -19,15 +20,15 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.JsonView;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,14 @@ final class AnnotationRules {
     /** Holds the annotations that these rules add. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = KIND_FIELD)
-    private interface Added {}
+    private enum Added {
+        @JsonProperty
+        PROPERTY;
+
+        static <A extends Annotation> A propertyAs(Class<A> wanted) {
+            return Objects.requireNonNull(Added.class.getFields()[0].getAnnotation(wanted));
+        }
+    }
 
     private AnnotationRules() {}
 
@@ -72,6 +80,11 @@ final class AnnotationRules {
         }
         if (declared instanceof JsonInclude include && omitsValues(include, element instanceof Class, type)) {
             return Added.class.getAnnotation(wanted);
+        }
+        if (declared == null && wanted == JsonProperty.class && element instanceof Field field) {
+            return Modifier.isTransient(field.getModifiers()) && ValueShape.isStored(field)
+                    ? Added.propertyAs(wanted)
+                    : null;
         }
         if (declared == null && wanted == JsonTypeInfo.class && element instanceof Class<?> owner) {
             return getsKindField(owner) ? Added.class.getAnnotation(wanted) : null;
@@ -96,7 +109,7 @@ final class AnnotationRules {
                 && !type.isEnum()
                 && !ValueShape.isPlatform(type)
                 && withSupertypes(type).noneMatch(level -> level.isAnnotationPresent(JsonTypeInfo.class))
-                && !hasAnnotationNamed(type, "JsonDeserialize")
+                && !ValueShape.hasAnnotationNamed(type, "JsonDeserialize")
                 && Arrays.stream(type.getDeclaredMethods())
                         .noneMatch(method -> method.isAnnotationPresent(JsonCreator.class));
     }
@@ -133,7 +146,15 @@ final class AnnotationRules {
     static boolean usesFields(Class<?> type, Module jackson) {
         return !type.isRecord()
                 && !ValueShape.isPlatform(type)
+                && !isBuilder(type)
                 && type.getModule().isOpen(type.getPackageName(), jackson);
+    }
+
+    /** A builder's methods do more than set its fields. They also note that a default no longer applies. */
+    private static boolean isBuilder(Class<?> type) {
+        return ValueShape.hasAnnotationNamed(type, "JsonPOJOBuilder")
+                || Arrays.stream(type.getDeclaredMethods())
+                        .anyMatch(method -> method.getName().equals("build") && method.getParameterCount() == 0);
     }
 
     /** Returns whether a field is written although nothing reads it. It then names the kind of its object. */
@@ -164,45 +185,6 @@ final class AnnotationRules {
         }
         Parameter parameter = executable.getParameters()[index];
         return parameter.isNamePresent() ? parameter.getName() : null;
-    }
-
-    /**
-     * Returns the Java name of a field whose class has {@code @JsonNaming}, because Jackson 3 ignores that annotation
-     * of Jackson 2, and so writes this name.
-     */
-    static Optional<String> unchangedName(@Nullable Member member, int parameterIndex) {
-        if (member == null
-                || withSupertypes(member.getDeclaringClass())
-                        .noneMatch(type -> hasAnnotationNamed(type, "JsonNaming"))) {
-            return Optional.empty();
-        }
-        return Optional.ofNullable(
-                member instanceof Constructor ? parameterName(member, parameterIndex) : member.getName());
-    }
-
-    /** Returns Jackson 3's twin of the strategy that a {@code @JsonNaming} of Jackson 2 names. */
-    static Optional<Class<?>> twinNamingOf(Class<?> type) {
-        return withSupertypes(type)
-                .flatMap(level -> Arrays.stream(level.getAnnotations()))
-                .filter(annotation ->
-                        annotation.annotationType().getSimpleName().equals("JsonNaming"))
-                .findFirst()
-                .flatMap(naming -> Jackson.findClass("tools.jackson.databind.PropertyNamingStrategies$"
-                        + strategyOf(naming).getSimpleName()));
-    }
-
-    private static Class<?> strategyOf(Annotation naming) {
-        try {
-            return (Class<?>) naming.annotationType().getMethod("value").invoke(naming);
-        } catch (ReflectiveOperationException failed) {
-            throw new IllegalArgumentException("cannot read " + naming, failed);
-        }
-    }
-
-    private static boolean hasAnnotationNamed(Class<?> type, String simpleName) {
-        return Arrays.stream(type.getAnnotations())
-                .anyMatch(annotation ->
-                        annotation.annotationType().getSimpleName().equals(simpleName));
     }
 
     /** Returns the class and its supertypes, except those of the platform. */

@@ -77,7 +77,8 @@ abstract class Decimals {
     }
 
     private boolean isDouble(String text, double value) {
-        boolean isShort = text.length() <= CERTAIN_DIGITS && Math.abs(value) >= Double.MIN_NORMAL && Double.isFinite(value);
+        boolean isShort =
+                text.length() <= CERTAIN_DIGITS && Math.abs(value) >= Double.MIN_NORMAL && Double.isFinite(value);
         return isShort || isSameNumber(text, value, shortestText(value), OLD_DOUBLE_DIGITS_MAX);
     }
 

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Resolves the escapes of surrogates in a text that Jackson has refused. Some of its versions refuse half an emoji in a map's
- * key. A caller's text could then keep a node from saving its state, or fail a command on only some nodes.
+ * Resolves the escapes of surrogates in a text that Jackson has refused. Some of its versions refuse half an emoji in a
+ * map's key. A caller's text could then keep a node from saving its state, or fail a command on only some nodes.
  */
 final class EscapedSurrogates {
     /** Also matches an escaped backslash, because that begins no escape. */

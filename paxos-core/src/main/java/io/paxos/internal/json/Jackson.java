@@ -41,8 +41,8 @@ abstract class Jackson {
         if (present().isEmpty()) {
             checkState(
                     findClass("com.fasterxml.jackson.databind.ObjectMapper").isPresent(),
-                    "JSON needs Jackson. Add tools.jackson.core:jackson-databind to the application's build, or pass a"
-                            + " Codec");
+                    "JSON needs Jackson. Add tools.jackson.core:jackson-databind to the application's build and to"
+                            + " its module, or pass a Codec");
             throw new IllegalStateException(OldestVersions.refusal(
                     "com.fasterxml.jackson.core:jackson-databind", OldestVersions.JACKSON, "an older one"));
         }
@@ -84,7 +84,12 @@ abstract class Jackson {
     /** Returns the binding with which library 0.6.0 writes and reads the rows of tables. */
     abstract Binding bindFirstFormat(Class<?> type);
 
-    /** Returns that binding, and any that imitate the other version. */
+    /** Returns the binding that writes rows for members of 0.6.0, which may have the other version of Jackson. */
+    Binding bindForOldMembers(Class<?> type) {
+        return bindFirstFormat(type);
+    }
+
+    /** Returns the binding of the first format, and any that imitate the other version. */
     List<Binding> bindFirstFormats(Class<?> type) {
         return List.of(bindFirstFormat(type));
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
@@ -77,10 +78,16 @@ final class Jackson2Introspector extends JacksonAnnotationIntrospector {
                 new ArrayList<>(Objects.requireNonNullElse(super.findPropertyAliases(element), List.of()));
         if (element instanceof AnnotatedMember member) {
             int index = member instanceof AnnotatedParameter parameter ? parameter.getIndex() : 0;
-            AnnotationRules.unchangedName(member.getMember(), index)
+            FieldNaming.unchangedName(member.getMember(), index)
                     .ifPresent(name -> aliases.add(PropertyName.construct(name)));
         }
         return aliases;
+    }
+
+    @Override
+    public @Nullable Object findNamingStrategy(AnnotatedClass type) {
+        Object own = super.findNamingStrategy(type);
+        return own != null ? own : FieldNaming.strategyOf(type.getRawType(), PropertyNamingStrategies.class);
     }
 
     /** Jackson 3 knows these names without a module. */

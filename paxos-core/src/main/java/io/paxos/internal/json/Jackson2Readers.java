@@ -2,6 +2,7 @@
 package io.paxos.internal.json;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
@@ -15,6 +16,7 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
@@ -63,12 +65,20 @@ final class Jackson2Readers extends BeanDeserializerModifier {
         if (scalar != null) {
             return new KeyReader(scalar::readKey);
         }
-        return AnnotationRules.isKeyAsJson(type.getRawClass())
-                ? new KeyReader(text -> mapper.get()
-                        .readerFor(type)
-                        .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                        .readValue(text))
-                : null;
+        return type.isRecordType() ? new KeyReader(text -> readRecordKey(mapper.get(), type, text)) : null;
+    }
+
+    /** A record with {@code @JsonValue} has the text of that value, and any other has its JSON. */
+    private static Object readRecordKey(ObjectMapper mapper, JavaType type, String text) throws IOException {
+        ObjectReader reader = mapper.readerFor(type).with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        if (AnnotationRules.isKeyAsJson(type.getRawClass())) {
+            return reader.readValue(text);
+        }
+        try {
+            return reader.readValue(mapper.writeValueAsBytes(text));
+        } catch (JacksonException | IllegalArgumentException isNoText) {
+            return reader.readValue(text);
+        }
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.cfg.MapperConfig;
@@ -78,7 +79,7 @@ final class Jackson3Introspector extends JacksonAnnotationIntrospector {
                 new ArrayList<>(Objects.requireNonNullElse(super.findPropertyAliases(config, element), List.of()));
         if (element instanceof AnnotatedMember member) {
             int index = member instanceof AnnotatedParameter parameter ? parameter.getIndex() : 0;
-            AnnotationRules.unchangedName(member.getMember(), index)
+            FieldNaming.unchangedName(member.getMember(), index)
                     .ifPresent(name -> aliases.add(PropertyName.construct(name)));
         }
         return aliases;
@@ -87,9 +88,7 @@ final class Jackson3Introspector extends JacksonAnnotationIntrospector {
     @Override
     public @Nullable Object findNamingStrategy(MapperConfig<?> config, AnnotatedClass type) {
         Object own = super.findNamingStrategy(config, type);
-        return own != null
-                ? own
-                : AnnotationRules.twinNamingOf(type.getRawType()).orElse(null);
+        return own != null ? own : FieldNaming.strategyOf(type.getRawType(), PropertyNamingStrategies.class);
     }
 
     /** Reads a record only through the accessors of its components. Jackson would prefer a method {@code getX}. */

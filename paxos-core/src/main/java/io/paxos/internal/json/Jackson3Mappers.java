@@ -3,8 +3,10 @@ package io.paxos.internal.json;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import java.lang.reflect.Member;
+import java.time.Month;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -29,6 +31,7 @@ import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.ToStringSerializer;
 import tools.jackson.databind.util.ClassUtil;
 
 /** The settings of Jackson 3. {@link Jackson2Mappers} must give the same bytes. */
@@ -73,6 +76,11 @@ final class Jackson3Mappers extends Jackson {
                 .findAndAddModules()
                 .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
                 .build();
+
+        /** Both versions read the name of a month. Jackson 2 takes its number for the next month. */
+        private static final JsonMapper WITH_MONTH_NAMES = MAPPER.rebuild()
+                .addModule(new SimpleModule("month names").addSerializer(Month.class, ToStringSerializer.instance))
+                .build();
     }
 
     private Jackson3Mappers() {}
@@ -111,6 +119,16 @@ final class Jackson3Mappers extends Jackson {
     @Override
     Binding bindFirstFormat(Class<?> type) {
         return new Jackson3Binding(FirstFormat.MAPPER.writer(), FirstFormat.MAPPER.readerFor(type));
+    }
+
+    @Override
+    Binding bindForOldMembers(Class<?> type) {
+        return new Jackson3Binding(FirstFormat.WITH_MONTH_NAMES.writer(), FirstFormat.MAPPER.readerFor(type));
+    }
+
+    @Override
+    List<Binding> bindFirstFormats(Class<?> type) {
+        return List.of(bindFirstFormat(type), bindForOldMembers(type));
     }
 
     @Override

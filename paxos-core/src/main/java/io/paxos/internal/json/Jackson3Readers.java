@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.TokenStreamContext;
@@ -21,6 +22,7 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
@@ -67,12 +69,20 @@ final class Jackson3Readers extends ValueDeserializerModifier {
         if (scalar != null) {
             return new KeyReader(scalar::readKey);
         }
-        return AnnotationRules.isKeyAsJson(type.getRawClass())
-                ? new KeyReader(text -> mapper.get()
-                        .readerFor(type)
-                        .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                        .readValue(text))
-                : null;
+        return type.isRecordType() ? new KeyReader(text -> readRecordKey(mapper.get(), type, text)) : null;
+    }
+
+    /** A record with {@code @JsonValue} has the text of that value, and any other has its JSON. */
+    private static Object readRecordKey(ObjectMapper mapper, JavaType type, String text) {
+        ObjectReader reader = mapper.readerFor(type).with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        if (AnnotationRules.isKeyAsJson(type.getRawClass())) {
+            return reader.readValue(text);
+        }
+        try {
+            return reader.readValue(mapper.writeValueAsBytes(text));
+        } catch (JacksonException | IllegalArgumentException isNoText) {
+            return reader.readValue(text);
+        }
     }
 
     @Override

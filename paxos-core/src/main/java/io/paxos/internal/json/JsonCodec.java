@@ -30,6 +30,11 @@ public final class JsonCodec<T> {
         this.binding = survey.choose(present).bind(type);
     }
 
+    /** Returns whether the type has a field such as an {@code Object}, which can hold a value that JSON cannot. */
+    public boolean isOpen() {
+        return survey.isOpen();
+    }
+
     boolean isPlain() {
         return survey.isPlain();
     }
@@ -51,9 +56,12 @@ public final class JsonCodec<T> {
             json = writer.write(value);
             difference = ValueComparison.differenceOf(value, reader.apply(json));
         } catch (IllegalArgumentException refused) {
-            throw new LossyValueException("JSON cannot hold " + refused.getMessage(), refused);
+            throw new LossyValueException(
+                    (refused instanceof BindingException ? "JSON cannot hold " : "") + refused.getMessage(), refused);
         } catch (StackOverflowError endless) {
-            throw new LossyValueException("JSON cannot hold the value: it contains itself, or is too deep", null);
+            throw new LossyValueException(
+                    "JSON cannot hold the value: it is too deep, or contains itself" + BindingException.CYCLE_ADVICE,
+                    null);
         }
         if (difference != null) {
             throw new LossyValueException(FieldPath.subject(difference.steps()) + " " + difference.change(), null);

@@ -54,7 +54,7 @@ public final class TableJson<T> {
     }
 
     private byte[] encodeFirstFormat(T value) {
-        Jackson.Binding binding = firstFormats().get(0);
+        Jackson.Binding binding = present.get(0).bindForOldMembers(type);
         try {
             JsonCodec.encodeWith(binding, value, json -> binding.read(json, null));
             return JsonCodec.encodeWith(binding, value, this::decode);

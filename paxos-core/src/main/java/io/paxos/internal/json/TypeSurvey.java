@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
+import java.io.Serializable;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
@@ -84,6 +85,9 @@ final class TypeSurvey {
             "JsonPropertyDescription",
             "JsonClassDescription");
 
+    private static final Set<Class<?>> OPEN_TYPES =
+            Set.of(Object.class, Number.class, Serializable.class, Comparable.class, Collection.class, Iterable.class);
+
     /** These give the fields to code that may drop some without a report. */
     private static final Set<String> OPAQUE_ANNOTATIONS = Set.of("JsonDeserialize", "JsonUnwrapped", "JsonAnySetter");
 
@@ -91,6 +95,7 @@ final class TypeSurvey {
     private final Set<String> aliases = new HashSet<>();
     private boolean isPlain = true;
     private boolean isOpaque;
+    private boolean isOpen;
     private boolean needsJackson2;
     private boolean needsJackson3;
 
@@ -106,6 +111,11 @@ final class TypeSurvey {
     /** Returns whether a read can drop an unknown field without reporting it. */
     boolean isOpaque() {
         return isOpaque;
+    }
+
+    /** Returns whether a field's type leaves the class of its value open. Any value may then be refused. */
+    boolean isOpen() {
+        return isOpen;
     }
 
     Set<String> aliases() {
@@ -127,6 +137,7 @@ final class TypeSurvey {
         }
         if (type instanceof Class<?> raw) {
             isPlain &= raw.getTypeParameters().length == 0;
+            isOpen |= raw.getTypeParameters().length > 0;
             visitClass(raw);
         } else if (type instanceof ParameterizedType generic) {
             Class<?> raw = (Class<?>) generic.getRawType();
@@ -150,6 +161,7 @@ final class TypeSurvey {
         if (type.isArray()) {
             visit(type.getComponentType());
         } else if (ValueShape.isPlatform(type)) {
+            isOpen |= OPEN_TYPES.contains(type);
             isPlain &= type.isPrimitive()
                     || PLAIN_KEYS.contains(type)
                     || PLAIN_VALUES.contains(type)
@@ -158,6 +170,8 @@ final class TypeSurvey {
                     || Map.class.isAssignableFrom(type);
         } else {
             isPlain &= type.isRecord() || (type.isEnum() ? !hasLabels(type) : isAnnotatedInterface(type));
+            isPlain &= !FieldNaming.isDeclaredFor(type);
+            isOpen |= Modifier.isAbstract(type.getModifiers()) && !type.isSealed() && !type.isEnum();
             AnnotationRules.withSupertypes(type).forEach(this::visitAnnotationsIn);
             if (!type.isEnum()) {
                 visitContents(type);
@@ -167,7 +181,7 @@ final class TypeSurvey {
 
     private void visitContents(Class<?> type) {
         ValueShape.fieldsOf(type).stream()
-                .filter(field -> !Modifier.isTransient(field.getModifiers()))
+                .filter(ValueShape::isStored)
                 .map(Field::getGenericType)
                 .forEach(this::visit);
         AnnotationRules.kindsOf(type).forEach(this::visit);

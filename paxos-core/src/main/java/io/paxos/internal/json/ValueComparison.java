@@ -181,7 +181,7 @@ final class ValueComparison {
         return difference;
     }
 
-    /** Saves the sorting of both maps. A difference is left to the sorted comparison, which names one key on all nodes. */
+    /** Saves the sorting of both maps. The sorted comparison finds a difference, so that all nodes name one key. */
     private boolean hasEqualAtoms(Map<?, ?> value, Map<?, ?> copy) {
         for (Map.Entry<?, ?> entry : value.entrySet()) {
             Object element = entry.getValue();
@@ -253,7 +253,8 @@ final class ValueComparison {
                 "",
                 change
                         + (lost.isEmpty()
-                                ? "; declare its exact type, or a sealed interface"
+                                ? "; declare its exact type in a record, or use a sealed interface whose"
+                                        + " kinds have different names"
                                 : ", so it would lose " + lost));
     }
 

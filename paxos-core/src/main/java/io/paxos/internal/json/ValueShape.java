@@ -2,6 +2,7 @@
 package io.paxos.internal.json;
 
 import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,27 @@ record ValueShape(List<Part> parts, boolean isComplete, boolean hasEquals) {
         return fields;
     }
 
+    /** A transient field with a getter and a setter is stored, as Jackson does by default, unless it is hidden too. */
+    static boolean isStored(Field field) {
+        if (!Modifier.isTransient(field.getModifiers())) {
+            return true;
+        }
+        List<Method> accessors = Arrays.stream(field.getDeclaringClass().getDeclaredMethods())
+                .filter(method -> Stream.of("get", "is", "set")
+                        .anyMatch(prefix -> method.getName().equalsIgnoreCase(prefix + field.getName())))
+                .toList();
+        return accessors.stream().map(Method::getParameterCount).toList().containsAll(List.of(0, 1))
+                && !hasAnnotationNamed(field, "JsonIgnore")
+                && accessors.stream().noneMatch(method -> hasAnnotationNamed(method, "JsonIgnore"));
+    }
+
+    /** Works without Jackson, and with the annotations of both of its versions. */
+    static boolean hasAnnotationNamed(AnnotatedElement element, String simpleName) {
+        return Arrays.stream(element.getAnnotations())
+                .anyMatch(annotation ->
+                        annotation.annotationType().getSimpleName().equals(simpleName));
+    }
+
     static List<String> componentNamesOf(Class<?> type) {
         return type.isRecord()
                 ? Arrays.stream(type.getRecordComponents())
@@ -86,7 +109,7 @@ record ValueShape(List<Part> parts, boolean isComplete, boolean hasEquals) {
             return new ValueShape(List.of(), false, hasEquals);
         }
         List<Field> fields = fieldsOf(type);
-        boolean hasTransient = fields.removeIf(field -> Modifier.isTransient(field.getModifiers()));
+        boolean hasTransient = fields.removeIf(field -> !isStored(field));
         List<String> components = componentNamesOf(type);
         List<? extends Member> members = fields.stream().allMatch(ValueShape::open) ? fields : accessorsOf(type);
         List<Part> parts = members.stream()

@@ -51,6 +51,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.annotation.JsonSerialize;
@@ -99,7 +100,8 @@ final class JsonCodecTest {
     void anAnnotationThatHidesOrFormatsAFieldDoesNotCount() {
         assertStored(
                 new Hidden("9f", 1, "s", "n", List.of(), LocalDateTime.of(2027, 3, 1, 17, 30, 5), 2, 3L),
-                "{'hash':'9f','id':1,'secret':'s','note':'n','tags':[],'due':'2027-03-01T17:30:05','count':2,'serial':3}");
+                "{'hash':'9f','id':1,'secret':'s','note':'n','tags':[],"
+                        + "'due':'2027-03-01T17:30:05','count':2,'serial':3}");
     }
 
     @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
@@ -109,6 +111,15 @@ final class JsonCodecTest {
     @Test
     void anAnnotationThatNamesAFieldCounts() {
         assertStored(new Named("ann", 50_000, null), "{'who':'ann','balance_cents':50000}");
+    }
+
+    @tools.jackson.databind.annotation.JsonNaming(
+            tools.jackson.databind.PropertyNamingStrategies.KebabCaseStrategy.class)
+    record Kebab(long balanceCents) {}
+
+    @Test
+    void aNamingStrategyCountsInTheOtherJacksonToo() {
+        assertStored(new Kebab(5), "{'balance-cents':5}");
     }
 
     record Job(boolean done, boolean cancelled, String number) {
@@ -303,6 +314,85 @@ final class JsonCodecTest {
         assertStored(extensible, "{'a':'b'}");
     }
 
+    record Id(@JsonValue long number) {}
+
+    record Ref(@JsonValue UUID id) {}
+
+    record Index(Map<Id, Ref> byId, Map<Ref, Id> byRef) {}
+
+    @Test
+    void aRecordWithOneValueIsAKeyWithThatValue() {
+        var ref = new Ref(new UUID(0, 1));
+
+        assertStored(
+                new Index(Map.of(new Id(7), ref), Map.of(ref, new Id(7))),
+                "{'byId':{'7':'%1$s'},'byRef':{'%1$s':7}}".formatted(ref.id));
+    }
+
+    @com.fasterxml.jackson.databind.annotation.JsonDeserialize(builder = Invoice.Builder.class)
+    @tools.jackson.databind.annotation.JsonDeserialize(builder = Invoice.Builder.class)
+    static final class Invoice {
+        private final String status;
+
+        private Invoice(String status) {
+            this.status = status;
+        }
+
+        /** Has a default value in the way that Lombok generates. */
+        @com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder(withPrefix = "")
+        @tools.jackson.databind.annotation.JsonPOJOBuilder(withPrefix = "")
+        static final class Builder {
+            private String value;
+            private boolean isSet;
+
+            public Builder status(String status) {
+                value = status;
+                isSet = true;
+                return this;
+            }
+
+            public Invoice build() {
+                return new Invoice(isSet ? value : "NEW");
+            }
+        }
+    }
+
+    @Test
+    void aBuilderGetsItsValuesThroughItsMethods() {
+        assertStored(new Invoice("PAID"), "{'status':'PAID'}");
+    }
+
+    static final class Entity {
+        private transient String note = "kept";
+
+        @JsonIgnore
+        private transient Runnable listener;
+
+        public String getNote() {
+            return note;
+        }
+
+        public void setNote(String text) {
+            note = text;
+        }
+
+        public Runnable getListener() {
+            return listener;
+        }
+
+        public void setListener(Runnable task) {
+            listener = task;
+        }
+    }
+
+    @Test
+    void aTransientFieldWithAccessorsIsStoredUnlessItIsHidden() {
+        var entity = new Entity();
+        entity.setNote("changed");
+
+        assertStored(entity, "{'note':'changed'}");
+    }
+
     record Times(
             Month month, Year year, YearMonth far, Date date, Timestamp stamp, ZonedDateTime second, Locale locale) {}
 
@@ -344,7 +434,8 @@ final class JsonCodecTest {
     void anEmojiIsEscapedAndHalfOfOneSurvives() {
         assertStored(
                 new Texts("é/\n\uD83C\uDF75 \uD83C", Map.of("\uD83C\uDF75", '\uDF75'), new byte[] {1}, Path.of("a")),
-                "{'note':'é/\\n\\uD83C\\uDF75 \\uD83C','byName':{'\\uD83C\\uDF75':'\\uDF75'},'bytes':'AQ==','path':'a'}");
+                "{'note':'é/\\n\\uD83C\\uDF75 \\uD83C','byName':{'\\uD83C\\uDF75':'\\uDF75'},"
+                        + "'bytes':'AQ==','path':'a'}");
     }
 
     @Test

@@ -12,7 +12,9 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.paxos.InvalidCommandException;
 import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
+import io.paxos.model.Entry;
 import io.paxos.model.Position;
+import io.paxos.model.SessionId;
 import io.paxos.tables.Table;
 import io.paxos.tables.TableMachine;
 import io.paxos.tables.Tables;
@@ -109,6 +111,36 @@ final class JsonInClustersTest {
                     new Loose(0),
                     log.queryAndWait(ReadLevel.LINEARIZABLE, new Loose(1), TIMEOUT)
                             .value());
+        }
+    }
+
+    @Test
+    void aStateThatNoSnapshotCouldHoldFailsItsCommandOutsideATestToo() {
+        Codec<Loose> states = Codec.json(Loose.class);
+        var numbers = Codecs.of(Codec.LONG, Codec.LONG);
+        var machine = ValueMachine.of(
+                numbers, new Loose(0), states, (state, number) -> new Transition<>(new Loose(number), number));
+        var entry = new Entry(Position.FIRST, 0, SessionId.NONE, Codec.LONG.encode(5L));
+
+        assertNamesAmount(IllegalArgumentException.class, () -> machine.apply(entry));
+        assertEquals(new Loose(0), machine.state());
+        assertNamesAmount(
+                IllegalArgumentException.class,
+                () -> ValueMachine.of(
+                        numbers, new Loose(5L), states, (state, number) -> new Transition<>(state, number)));
+    }
+
+    @Test
+    void aRefusedResultRefusesTheTrialOfATransaction() {
+        var codecs = Codecs.of(Codec.LONG, Codec.json(Loose.class));
+        var machine = ValueMachine.of(
+                        codecs, 0L, Codec.LONG, (state, number) -> new Transition<>(number, new Loose(number)))
+                .withTransactions(result -> false);
+
+        for (Optional<String> refusal : List.of(
+                machine.checkTogether(List.of(5L)),
+                machine.perKey(command -> "key", query -> "key").checkTogether(List.of(5L)))) {
+            assertTrue(refusal.orElseThrow().startsWith("the field amount is a java.lang.Long"), refusal.toString());
         }
     }
 

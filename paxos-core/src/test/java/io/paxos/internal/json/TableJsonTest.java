@@ -161,7 +161,7 @@ final class TableJsonTest {
                 "{'status':'IN_TRANSIT','month':'MARCH'}",
                 text(new TableJson<>(Parcel.class, List.of(JACKSON_2)).encode(parcel, () -> false)));
         assertEquals(
-                "{'status':'On its way','month':3}",
+                "{'status':'On its way','month':'MARCH'}",
                 text(new TableJson<>(Parcel.class, List.of(JACKSON_3, JACKSON_2)).encode(parcel, () -> false)));
     }
 

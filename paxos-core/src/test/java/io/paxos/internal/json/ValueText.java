@@ -18,7 +18,7 @@ import java.util.SortedSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Describes a value with all its classes and digits. The tests use it to check {@link ValueComparison} independently. */
+/** Describes a value with all its classes and digits. It is independent of {@link ValueComparison}. */
 final class ValueText {
     private final boolean keepsOrder;
 
