@@ -99,7 +99,10 @@ class StateMachineFailuresTest {
         machine.onSnapshot = interrupt;
         machine.onWrite = interrupt;
         machine.snapshotBytes = 1_200_000; // More than one chunk, so that the interrupted method uses the file itself.
-        PaxosNode node = start(builder -> builder.completeInline().snapshotWritePercentMax(100));
+        PaxosNode node =
+                cluster.start(1, machine, builder -> builder.completeInline().snapshotWritePercentMax(100));
+        assertTrue(Thread.interrupted(), "start() takes the first snapshot, and keeps the interrupt status");
+        node.awaitReady(TIMEOUT);
         for (int i = 0; i < 3; i++) {
             node.submit(bytes("a")).thenRun(interrupt).join();
             Thread.interrupted(); // The callback runs on this thread if the result arrives first.

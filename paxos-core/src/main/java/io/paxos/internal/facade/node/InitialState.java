@@ -44,7 +44,7 @@ public interface InitialState {
                 snapshot.releaseCapture();
             }
             return bytes.toByteArray();
-        } catch (IOException | RuntimeException noSnapshots) {
+        } catch (IOException | RuntimeException | AssertionError | LinkageError | StackOverflowError noSnapshots) {
             return null; // The first regular snapshot reports the cause.
         }
     }
