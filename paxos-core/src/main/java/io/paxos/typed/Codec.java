@@ -226,7 +226,7 @@ public final class Codec<T> {
      * @throws IllegalArgumentException with an {@link IgnoredFieldException} as its cause
      */
     T decodeWhole(byte[] bytes) {
-        return json != null ? decode(json::decodeWhole, bytes, bytes.length) : decodeChecked(bytes);
+        return json != null ? decode(json::decodeFromCaller, bytes, bytes.length) : decodeChecked(bytes);
     }
 
     private T decodeChecked(byte[] bytes) {

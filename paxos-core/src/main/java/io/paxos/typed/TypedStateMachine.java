@@ -35,7 +35,7 @@ import java.util.function.Function;
  *
  * <p><b>Unknown fields.</b> That node also refuses a JSON command with a field that the codec would ignore, and a query
  * with one fails. The refusal of a command is {@linkplain io.paxos.InvalidCommandException#isTransient transient}.
- * A command in the log is not checked again.
+ * A command in the log is only decoded.
  *
  * @param <C> commands
  * @param <R> results of commands

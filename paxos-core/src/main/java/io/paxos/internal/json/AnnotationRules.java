@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.json;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFilter;
@@ -23,6 +25,7 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.util.Arrays;
@@ -42,6 +45,7 @@ final class AnnotationRules {
     static final String KIND_FIELD = "@type";
 
     private static final Set<Class<? extends Annotation>> IGNORED = Set.of(
+            JsonAnyGetter.class,
             JsonAutoDetect.class,
             JsonFilter.class,
             JsonFormat.class,
@@ -75,7 +79,8 @@ final class AnnotationRules {
      */
     static <A extends Annotation> @Nullable A effective(
             @Nullable AnnotatedElement element, Class<?> type, Class<A> wanted, @Nullable A declared) {
-        if (IGNORED.contains(wanted)) {
+        // Jackson cannot sort the entries of an any-getter, so its map is stored as an ordinary field.
+        if (IGNORED.contains(wanted) || (wanted == JsonAnySetter.class && !(element instanceof Method))) {
             return null;
         }
         if (declared instanceof JsonInclude include && omitsValues(include, element instanceof Class, type)) {

@@ -17,6 +17,12 @@ abstract class Jackson {
     private static final Pattern USED_MODULES = Pattern.compile("(com\\.fasterxml|tools)\\.jackson\\.(module|datatype)"
             + "\\.(kotlin|scala|guava|joda|jodamoney|moneta|javax\\.money|eclipsecollections|pcollections)\\..*");
 
+    /**
+     * Maximum nesting of the specified format. Each node must read a value in any state of its JIT compiler, and a
+     * default stack can overflow at 600 levels.
+     */
+    static final int READ_DEPTH_MAX = 200;
+
     /** Converts the values of one type. Thread-safe. */
     interface Binding {
         /** Returns the JSON, or throws a {@link BindingException}. */

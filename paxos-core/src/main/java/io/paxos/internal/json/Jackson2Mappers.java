@@ -81,9 +81,8 @@ final class Jackson2Mappers extends Jackson {
 
     /** The keys of a map are names, and may be as long as any text. Jackson 2.15 has no limit for them. */
     private static StreamReadConstraints readLimits() {
-        StreamReadConstraints.Builder limits = StreamReadConstraints.builder()
-                .maxNestingDepth(JsonOutline.DEPTH_MAX)
-                .maxStringLength(Integer.MAX_VALUE);
+        StreamReadConstraints.Builder limits =
+                StreamReadConstraints.builder().maxNestingDepth(READ_DEPTH_MAX).maxStringLength(Integer.MAX_VALUE);
         try {
             limits.getClass().getMethod("maxNameLength", int.class).invoke(limits, Integer.MAX_VALUE);
         } catch (ReflectiveOperationException hasNoLimit) {

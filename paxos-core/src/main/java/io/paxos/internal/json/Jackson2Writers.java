@@ -57,8 +57,7 @@ final class Jackson2Writers extends BeanSerializerModifier {
                         || AnnotationRules.keepsComputedFields(raw))
                 .collect(Collectors.toMap(BeanPropertyDefinition::getName, BeanPropertyDefinition::getInternalName));
         List<BeanPropertyWriter> stored = new ArrayList<>(writers);
-        stored.removeIf(writer ->
-                !javaNames.containsKey(writer.getName()) && !writer.getMember().equals(type.findAnyGetter()));
+        stored.removeIf(writer -> !javaNames.containsKey(writer.getName()));
         stored.sort(Comparator.comparing(
                 writer -> new FieldNames(javaNames.getOrDefault(writer.getName(), ""), writer.getName()),
                 AnnotationRules.fieldOrderOf(raw)));

@@ -42,7 +42,7 @@ final class Jackson3Mappers extends Jackson {
 
         private static final JsonMapper MAPPER = common(JsonMapper.builder(JsonFactory.builder()
                         .streamReadConstraints(StreamReadConstraints.builder()
-                                .maxNestingDepth(JsonOutline.DEPTH_MAX)
+                                .maxNestingDepth(READ_DEPTH_MAX)
                                 .maxStringLength(Integer.MAX_VALUE)
                                 .maxNameLength(Integer.MAX_VALUE)
                                 .build())

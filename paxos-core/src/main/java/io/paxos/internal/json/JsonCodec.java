@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.json;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.paxos.internal.base.IgnoredFieldException;
 import io.paxos.internal.base.LossyValueException;
 import io.paxos.internal.json.JsonOutline.Field;
 import io.paxos.internal.json.ReadOptions.Missing;
 import io.paxos.internal.json.ValueComparison.Difference;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -83,6 +87,24 @@ public final class JsonCodec<T> {
         return decoded.value();
     }
 
+    /**
+     * Like {@link #decodeWhole}, for a text that is about to enter the log. It also refuses what the versions of
+     * Jackson treat differently, because another node could then not apply the command.
+     */
+    public T decodeFromCaller(byte[] json) {
+        T value = decodeWhole(json);
+        if (!Arrays.equals(json, binding.write(value))) {
+            checkArgument(
+                    Arrays.equals(json, new String(json, UTF_8).getBytes(UTF_8))
+                            && JsonOutline.of(json).isPresent(),
+                    "the text is not JSON in UTF-8");
+            JsonOutline.findRepeated(json, survey.namesByAlias()).ifPresent(field -> {
+                throw new IllegalArgumentException(FieldPath.subject(field.path()) + " occurs twice");
+            });
+        }
+        return value;
+    }
+
     Decoded<T> decodeWithLosses(byte[] json) {
         Set<String> unknown = new HashSet<>();
         T value = read(json, unknown);
@@ -96,7 +118,8 @@ public final class JsonCodec<T> {
                 .filter(field -> survey.isOpaque() || unknown.contains(field.name()))
                 .toList();
         // Jackson reports only names, and one name can be an alias in one place and unknown in another.
-        boolean isCertain = !survey.isOpaque() && Collections.disjoint(unknown, survey.aliases());
+        boolean isCertain = !survey.isOpaque()
+                && Collections.disjoint(unknown, survey.namesByAlias().keySet());
         return new Decoded<>(
                 value, isCertain ? suspects : new IgnoredFields(json, value, this::decode).possiblyIgnored(suspects));
     }

@@ -34,6 +34,9 @@ final class JsonOutline {
         private final List<Span> values = new ArrayList<>(1);
         private final List<String> scalars = new ArrayList<>(1);
 
+        /** The offset of the last object that had this field. */
+        private int lastObject = -1;
+
         private Field(@Nullable Field parent, String name) {
             this.parent = parent;
             this.name = name;
@@ -78,6 +81,8 @@ final class JsonOutline {
 
     private final byte[] json;
     private int at;
+    private Map<String, String> namesByAlias = Map.of();
+    private @Nullable Field repeated;
 
     private JsonOutline(byte[] json) {
         this.json = json;
@@ -85,15 +90,25 @@ final class JsonOutline {
 
     /** Returns the root, or empty if the bytes are no JSON in UTF-8. */
     static Optional<Field> of(byte[] json) {
+        return new JsonOutline(json).parse();
+    }
+
+    /** Returns a field that one object has twice, perhaps once under an alias. */
+    static Optional<Field> findRepeated(byte[] json, Map<String, String> namesByAlias) {
         var parser = new JsonOutline(json);
+        parser.namesByAlias = namesByAlias;
+        return parser.parse().map(root -> parser.repeated);
+    }
+
+    private Optional<Field> parse() {
         var root = new Field(null, "");
         try {
-            parser.parseOccurrence(root, 0);
-            parser.skipSpace();
+            parseOccurrence(root, 0);
+            skipSpace();
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }
-        return parser.at == json.length ? Optional.of(root) : Optional.empty();
+        return at == json.length ? Optional.of(root) : Optional.empty();
     }
 
     /** Returns whether the bytes begin like an object or an array. */
@@ -114,9 +129,16 @@ final class JsonOutline {
     private void parseValue(Field field, int depth) {
         require(depth <= DEPTH_MAX);
         if (skip('{')) {
+            int object = at;
             for (boolean isFirst = true; !skip('}'); isFirst = false) {
                 require((isFirst || skip(',')) && skip('"'));
-                Field child = field.children.computeIfAbsent(parseText(), name -> new Field(field, name));
+                String written = parseText();
+                Field child = field.children.computeIfAbsent(
+                        namesByAlias.getOrDefault(written, written), name -> new Field(field, name));
+                if (child.lastObject == object) {
+                    repeated = child;
+                }
+                child.lastObject = object;
                 require(skip(':'));
                 parseOccurrence(child, depth + 1);
             }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 record JsonSurplus(List<Field> fields, boolean hasChangedValue) {
     private static final JsonSurplus NONE = new JsonSurplus(List.of(), false);
+
+    static final Pattern SECONDS = Pattern.compile("-?[0-9]{1,18}\\.[0-9]{9}");
 
     /** Jackson reads no longer number, and parsing one takes quadratic time. */
     private static final int NUMBER_CHARS_MAX = 1_000;
@@ -59,9 +62,11 @@ record JsonSurplus(List<Field> fields, boolean hasChangedValue) {
         return part.stream().allMatch(scalar -> counts.merge(normalized(scalar), -1, Integer::sum) >= 0);
     }
 
-    /** Gives 5 and 5.0 one spelling. */
+    /** Gives 5 and 5.0 one spelling. Jackson writes a time in seconds with nine decimals, unlike other numbers. */
     private static String normalized(String scalar) {
-        if ("\"tfn".indexOf(scalar.charAt(0)) >= 0 || scalar.length() > NUMBER_CHARS_MAX) {
+        if ("\"tfn".indexOf(scalar.charAt(0)) >= 0
+                || scalar.length() > NUMBER_CHARS_MAX
+                || SECONDS.matcher(scalar).matches()) {
             return scalar;
         }
         try {

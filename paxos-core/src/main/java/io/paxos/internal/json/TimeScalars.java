@@ -7,6 +7,7 @@ import static io.paxos.internal.json.Scalars.text;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import io.paxos.internal.json.Scalar.Stored;
 import io.paxos.internal.json.Scalar.Token;
+import java.math.BigDecimal;
 import java.text.ParseException;
 import java.text.SimpleDateFormat;
 import java.time.Duration;
@@ -29,7 +30,9 @@ import java.time.temporal.ChronoUnit;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalQuery;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.Date;
+import java.util.GregorianCalendar;
 import java.util.List;
 import java.util.Locale;
 import java.util.TimeZone;
@@ -44,7 +47,7 @@ final class TimeScalars {
 
     static List<Scalar> all() {
         List<Scalar> all = new ArrayList<>(List.of(
-                temporal(Instant.class, Instant::toString, TimeScalars::parseInstant, Instant::from),
+                text(Instant.class, Instant::toString, TimeScalars::parseInstant, TimeScalars::parseFormattedInstant),
                 iso(LocalDate.class, DateTimeFormatter.ISO_LOCAL_DATE, LocalDate::from),
                 iso(LocalTime.class, DateTimeFormatter.ISO_LOCAL_TIME, LocalTime::from),
                 iso(LocalDateTime.class, DateTimeFormatter.ISO_LOCAL_DATE_TIME, LocalDateTime::from),
@@ -59,6 +62,8 @@ final class TimeScalars {
                 text(Period.class, Period::toString, Period::parse),
                 text(ZoneId.class, ZoneId::getId, ZoneId::of),
                 text(ZoneOffset.class, ZoneOffset::getId, ZoneOffset::of),
+                calendar(Calendar.class),
+                calendar(GregorianCalendar.class),
                 date(Date.class)));
         for (String name : List.of("java.sql.Timestamp", "java.sql.Date", "java.sql.Time")) {
             Jackson.findClass(name).ifPresent(type -> all.add(date(type.asSubclass(Date.class))));
@@ -111,6 +116,32 @@ final class TimeScalars {
         return Instant.parse(text);
     }
 
+    private static Instant parseFormattedInstant(Stored stored, @Nullable JsonFormat format) {
+        if (!isNumber(stored, format)) {
+            return parseFormatted(stored, format, Instant::from);
+        }
+        checkArgument(JsonSurplus.SECONDS.matcher(stored.text()).matches(), "not a time in seconds");
+        var seconds = new BigDecimal(stored.text());
+        return Instant.ofEpochSecond(
+                seconds.longValue(),
+                seconds.remainder(BigDecimal.ONE).unscaledValue().longValue());
+    }
+
+    private static boolean isNumber(Stored stored, @Nullable JsonFormat format) {
+        return stored.token() == Token.NUMBER
+                && format != null
+                && format.shape().isNumeric();
+    }
+
+    private static <T extends Calendar> Scalar calendar(Class<T> type) {
+        return text(type, calendar -> calendar.toInstant().toString(), text -> {
+            var calendar = new GregorianCalendar(TimeZone.getTimeZone(ZoneOffset.UTC), Locale.US);
+            calendar.setTime(Date.from(parseInstant(text)));
+            checkArgument(calendar.toInstant().equals(parseInstant(text)), "a part of a millisecond");
+            return type.cast(calendar);
+        });
+    }
+
     /** A period of one day is not always 24 hours long. */
     private static Duration parseDuration(String text) {
         checkArgument(text.contains("T"), "a period");
@@ -119,6 +150,7 @@ final class TimeScalars {
 
     private static <T extends Date> Scalar date(Class<T> type) {
         boolean hasNanos = type.getSimpleName().equals("Timestamp");
+        boolean isDay = type.getName().equals("java.sql.Date"); // Jackson 2 writes only its day.
         Function<Instant, T> ofInstant = instant -> {
             checkArgument(
                     hasNanos || instant.truncatedTo(ChronoUnit.MILLIS).equals(instant), "a part of a millisecond");
@@ -134,10 +166,16 @@ final class TimeScalars {
                 type,
                 date -> (hasNanos ? date.toInstant() : Instant.ofEpochMilli(date.getTime())).toString(),
                 text -> ofInstant.apply(parseInstant(text)),
-                (stored, format) -> ofInstant.apply(parseFormattedDate(stored, format)));
+                (stored, format) -> ofInstant.apply(
+                        isDay && format == null
+                                ? LocalDate.parse(stored.text()).atStartOfDay().toInstant(ZoneOffset.UTC)
+                                : parseFormattedDate(stored, format)));
     }
 
     private static Instant parseFormattedDate(Stored stored, @Nullable JsonFormat declared) {
+        if (isNumber(stored, declared)) {
+            return Instant.ofEpochMilli(Long.parseLong(stored.text()));
+        }
         JsonFormat.Value format = patternOf(stored, declared);
         var formatter = new SimpleDateFormat(format.getPattern(), localeOf(format));
         formatter.setTimeZone(format.hasTimeZone() ? format.getTimeZone() : TimeZone.getTimeZone(ZoneOffset.UTC));

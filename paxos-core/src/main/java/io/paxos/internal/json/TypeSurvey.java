@@ -13,6 +13,7 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -38,6 +39,7 @@ import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Currency;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +94,7 @@ final class TypeSurvey {
     private static final Set<String> OPAQUE_ANNOTATIONS = Set.of("JsonDeserialize", "JsonUnwrapped", "JsonAnySetter");
 
     private final Set<Type> seen = new HashSet<>();
-    private final Set<String> aliases = new HashSet<>();
+    private final Map<String, String> namesByAlias = new HashMap<>();
     private boolean isPlain = true;
     private boolean isOpaque;
     private boolean isOpen;
@@ -118,8 +120,8 @@ final class TypeSurvey {
         return isOpen;
     }
 
-    Set<String> aliases() {
-        return aliases;
+    Map<String, String> namesByAlias() {
+        return namesByAlias;
     }
 
     /** Returns the version that sees the type's annotations. A few annotations belong to only one version. */
@@ -233,13 +235,21 @@ final class TypeSurvey {
                 isOpaque |= OPAQUE_ANNOTATIONS.contains(kind.getSimpleName());
             }
             if (annotation instanceof JsonAlias alias) {
-                aliases.addAll(List.of(alias.value()));
+                List.of(alias.value()).forEach(old -> namesByAlias.putIfAbsent(old, storedNameOf(element)));
             } else if (annotation instanceof JsonSubTypes kinds) {
                 Arrays.stream(kinds.value()).map(JsonSubTypes.Type::value).forEach(this::visit);
             }
         }
         needsJackson2 |= hasVersion2 && !hasVersion3;
         needsJackson3 |= hasVersion3 && !hasVersion2;
+    }
+
+    private static String storedNameOf(AnnotatedElement element) {
+        JsonProperty named = element.getAnnotation(JsonProperty.class);
+        if (named != null && !named.value().isEmpty()) {
+            return named.value();
+        }
+        return element instanceof Member member ? member.getName() : element.toString();
     }
 
     private static boolean isPlainAnnotation(Annotation annotation) {

@@ -173,6 +173,19 @@ final class ChangedTypesTest {
     }
 
     @Test
+    void aCallerCannotSendWhatOnlyOneJacksonReads() {
+        byte[] malformed = json("{'xx':null}");
+        malformed[2] = (byte) 0xc0;
+        malformed[3] = (byte) 0x80;
+        for (JsonCodec<Order> codec : codecsOf(Order.class)) {
+            assertEquals(new Order("x", 0, null), codec.decodeFromCaller(json("{ 'note':'x' }")));
+            assertRefusal("count occurs twice", () -> codec.decodeFromCaller(json("{'count':1,'count':2}")));
+            assertRefusal("count occurs twice", () -> codec.decodeFromCaller(json("{'count':1,'n':2}")));
+            assertThrows(IllegalArgumentException.class, () -> codec.decodeFromCaller(malformed));
+        }
+    }
+
+    @Test
     void unknownFieldsAreFoundAtAnyDepth() {
         byte[] stored = json("{'a':0,'note':'x','items':[{'name':'x'},{'name':'y','note':2,'old':{'c':3}}]}");
 

@@ -35,6 +35,7 @@ import java.time.Year;
 import java.time.YearMonth;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -49,10 +50,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.ser.std.ToStringSerializer;
@@ -190,10 +194,10 @@ final class JsonCodecTest {
                 new Groups(
                         Set.of("pack", "charge", "ship"),
                         Set.of(new Point(10, 1), new Point(9, 2), new Point(9, 1)),
-                        new HashMap<>(Map.of(100L, "c", 20L, "b", -3L, "a")),
+                        new HashMap<>(Map.of(100L, "c", 17L, "b", -3L, "a")),
                         Map.of(new Point(1, 2), 3)),
                 "{'names':['charge','pack','ship'],'points':[{'x':9,'y':1},{'x':9,'y':2},{'x':10,'y':1}],"
-                        + "'byId':{'-3':'a','20':'b','100':'c'},'byPoint':{'{\\'x\\':1,\\'y\\':2}':3}}");
+                        + "'byId':{'-3':'a','17':'b','100':'c'},'byPoint':{'{\\'x\\':1,\\'y\\':2}':3}}");
     }
 
     @Test
@@ -311,7 +315,7 @@ final class JsonCodecTest {
         assertStored(
                 new Line(new Sku("tea"), new Point(1, 2), Map.of(new Sku("milk"), 2L)),
                 "{'sku':'tea','x':1,'y':2,'others':{'milk':2}}");
-        assertStored(extensible, "{'a':'b'}");
+        assertStored(extensible, "{'rest':{'a':'b'}}");
     }
 
     record Id(@JsonValue long number) {}
@@ -418,7 +422,7 @@ final class JsonCodecTest {
     void numbersKeepEachDigitInEveryJdk() {
         assertStored(
                 new Numbers(
-                        2e23,
+                        Double.parseDouble("2e23"), // JDK 17 prints 1.9999999999999998E23.
                         0.1f,
                         new double[] {Double.NaN, -0.0, Double.MIN_VALUE},
                         new BigDecimal("1.50"),
@@ -512,12 +516,36 @@ final class JsonCodecTest {
     @Test
     void nestedSetsTakeNoExponentialTime() {
         var tree = new Tree(Set.of(new Tree(Set.of())));
-        for (int depth = 0; depth < 100; depth++) {
+        for (int depth = 0; depth < 90; depth++) {
             tree = new Tree(Set.of(tree, new Tree(Set.of())));
         }
         for (JsonCodec<Tree> codec : codecsOf(Tree.class)) {
             assertEquals(tree, codec.decode(codec.encode(tree)));
         }
+    }
+
+    @Test
+    void aValueThatAColdJvmMightNotReadIsRefused() {
+        var tree = new Tree(Set.of());
+        for (int depth = 0; depth < 100; depth++) {
+            tree = new Tree(Set.of(tree));
+        }
+        assertRefused(tree, "JSON cannot hold the");
+    }
+
+    record Prices(Set<BigDecimal> all, Calendar since) {}
+
+    @Test
+    void numbersThatDifferOnlyInTheirScaleHaveOneOrder() {
+        Set<BigDecimal> all =
+                IntStream.range(0, 6).mapToObj(BigDecimal.ONE::setScale).collect(Collectors.toSet());
+        Calendar since = new Calendar.Builder()
+                .setTimeZone(TimeZone.getTimeZone("UTC"))
+                .setInstant(0)
+                .build();
+
+        assertStored(
+                new Prices(all, since), "{'all':[1,1.0,1.00,1.000,1.0000,1.00000],'since':'1970-01-01T00:00:00Z'}");
     }
 
     @Test

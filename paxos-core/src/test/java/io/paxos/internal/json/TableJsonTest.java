@@ -11,6 +11,7 @@ import static io.paxos.internal.json.JsonSamples.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -126,6 +127,18 @@ final class TableJsonTest {
     @Test
     void aFormatThatOnlyJacksonKnowsIsRead() {
         assertReadFromEachVersion(new Payment(Map.of("count", 2), Instant.ofEpochSecond(5, 6)));
+    }
+
+    record Stamped(
+            @JsonAlias("note") String comment,
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER) Instant at) {}
+
+    @Test
+    void aTimeInSecondsIsReadNextToAnAliasButAWholeNumberIsNoTime() {
+        assertRead(new Stamped("x", Instant.ofEpochSecond(5, 6)), json("{'note':'x','at':5.000000006}"));
+        for (TableJson<Stamped> format : tableFormatsOf(Stamped.class)) {
+            assertThrows(IllegalArgumentException.class, () -> format.decode(json("{'at':1800000000000}")));
+        }
     }
 
     enum Swapped {

@@ -5,6 +5,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Date;
 import java.util.LinkedHashMap;
@@ -64,6 +65,9 @@ final class ValueText {
                     + IntStream.range(0, Array.getLength(value))
                             .mapToObj(index -> describe(Array.get(value, index)))
                             .toList();
+        }
+        if (value instanceof Calendar calendar) {
+            return calendar.toInstant() + " " + calendar.getTimeZone().getID();
         }
         if (value instanceof Date date) {
             return type.getName() + " " + date.toInstant();
