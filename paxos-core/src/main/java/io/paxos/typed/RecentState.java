@@ -98,6 +98,13 @@ final class RecentState<S> {
         pausedCommands = 0;
     }
 
+    /** Accepts any modification by the last command, which has failed. A rebuild could not repeat that command. */
+    void keepLastCommand() {
+        if (copy != null) { // A large state keeps its pause.
+            discard();
+        }
+    }
+
     /**
      * Returns the state before the last command, which has failed. Returns null if there is no usable copy.
      *

@@ -342,13 +342,24 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
             return super.executeAndEncode(command, entry);
         } catch (Throwable thrown) {
             state = before;
-            if (thrown instanceof OutOfMemoryError || undoModifications() || !canReplay()) {
+            if (endsAtLimit(thrown)) {
+                recent.keepLastCommand();
+                EmittedEvents.markUndone(entry.events(), this, thrown);
+            } else if (thrown instanceof OutOfMemoryError || undoModifications() || !canReplay()) {
                 EmittedEvents.markUndone(entry.events(), this, thrown);
             } else {
                 EmittedEvents.markUndoByReplay(entry.events(), this, thrown);
             }
             throw thrown;
         }
+    }
+
+    /**
+     * Such a command has no skip in the log, so each replay runs its step again. A modification must then stay, because
+     * a replica without a recent copy cannot undo it. Neither does a member of version 0.6.0.
+     */
+    private static boolean endsAtLimit(Throwable thrown) {
+        return thrown instanceof RuntimeException && EmittedEvents.LimitException.causing(thrown) != null;
     }
 
     /** Returns false if the state may still hold a change of the failed step. */

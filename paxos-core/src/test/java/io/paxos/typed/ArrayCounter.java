@@ -17,6 +17,7 @@ import java.util.Arrays;
  *   <tr><td>modify</td><td>modifies its input</td></tr>
  *   <tr><td>modify and throw</td><td>modifies its input, and throws</td></tr>
  *   <tr><td>modify and emit</td><td>modifies its input, and emits too much</td></tr>
+ *   <tr><td>modify and cut</td><td>modifies its input, and emits half an emoji</td></tr>
  * </table>
  */
 final class ArrayCounter {
@@ -48,6 +49,8 @@ final class ArrayCounter {
             throw new ArithmeticException("a bug");
         } else if (command.endsWith("emit")) {
             entry.emit(new byte[Entry.EVENT_BYTES_MAX]);
+        } else if (command.endsWith("cut")) {
+            entry.emit(Codec.STRING.encode("\ud83d"));
         }
         return new Transition<>(next, next[0]);
     }

@@ -95,15 +95,16 @@ class ModifiedStateInClustersTest {
     }
 
     @Test
-    void tooManyEventsLeaveNoModificationAlsoInAReplay() {
-        try (var cluster = production(() -> machine(SMALL))) {
+    void tooManyEventsLeaveTheSameStateOnAllMembersAlsoInAReplay() {
+        var machines = new AtomicInteger();
+        try (var cluster = production(() -> machine(machines.getAndIncrement() == 3 ? LARGE : SMALL))) {
             repeat(cluster.leader(), "copy", 500);
             assertThrows(CommandTooLargeException.class, () -> CODECS.on(cluster.leader())
                     .submitAndWait("modify and emit", TIMEOUT));
 
             cluster.restart(cluster.node(3));
 
-            assertCount(500, cluster);
+            assertCount(501, cluster);
         }
     }
 

@@ -65,18 +65,70 @@ class ModifiedStateTest {
     @Test
     void aFailedCommandIsUndoneAfterAnyNumberOfCommands() {
         for (String good : List.of("copy", "modify")) {
-            for (String bad : List.of("modify and throw", "modify and emit")) {
-                var machine = machine(SMALL);
-                long count = 0;
-                for (int commands = 0; commands < 70; commands++) {
-                    repeat(machine, good, commands);
-                    count += commands;
+            var machine = machine(SMALL);
+            long count = 0;
+            for (int commands = 0; commands < 70; commands++) {
+                repeat(machine, good, commands);
+                count += commands;
 
-                    assertFalse(fail(machine, bad));
+                assertFalse(fail(machine, "modify and throw"));
 
-                    assertEquals(count, machine.state()[0], good + ", then " + bad);
-                }
+                assertEquals(count, machine.state()[0], good);
             }
+        }
+    }
+
+    @Test
+    void aLimitBeforeTheSwitchKeepsTheModificationAsVersion060Does() {
+        for (String command : List.of("modify and emit", "modify and cut")) {
+            var machine = machine(SMALL);
+            repeat(machine, "modify", 1);
+
+            assertFalse(fail(machine, command));
+
+            assertEquals(2, machine.state()[0], command);
+        }
+    }
+
+    @Test
+    void aLimitAfterTheSwitchLeavesTheSameStateWithAndWithoutACopy() {
+        for (String command : List.of("modify and emit", "modify and cut")) {
+            for (Codec<long[]> states : List.of(SMALL, LARGE)) {
+                var machine = machine(states);
+                repeat(machine, "modify", 1);
+                Entry entry = entryOf(command);
+                ((EmittedEvents) entry.events()).requireWhole();
+
+                var thrown = assertThrows(IllegalArgumentException.class, () -> machine.apply(entry));
+
+                assertTrue(EmittedEvents.LimitException.causing(thrown).isUndoneBy(machine), command);
+                assertEquals(2, machine.state()[0], command);
+            }
+        }
+    }
+
+    @Test
+    void anUndoAfterALimitReturnsToTheStateThatTheLimitHasLeft() {
+        var machine = machine(SMALL);
+        repeat(machine, "modify", 1);
+        fail(machine, "modify and emit");
+        repeat(machine, "modify", 1);
+
+        assertFalse(fail(machine, "modify and throw"));
+
+        assertEquals(3, machine.state()[0]);
+    }
+
+    @Test
+    void anUndoNeverReturnsToTheStateBeforeARestore() throws IOException {
+        for (int commands = 1; commands < 4; commands++) {
+            var machine = machine(SMALL);
+            repeat(machine, "copy", commands);
+            restore(machine, machine(new long[] {7}, SMALL).snapshot());
+
+            assertFalse(fail(machine, "throw"));
+
+            assertEquals(7, machine.state()[0]);
         }
     }
 
@@ -304,6 +356,7 @@ class ModifiedStateTest {
 
     private record Prices(long count, List<Price> all) {}
 
+    @SuppressWarnings("ArrayRecordComponent") // The test needs a record with an array.
     private record History(Instant[] times) {}
 
     @Test
@@ -313,6 +366,6 @@ class ModifiedStateTest {
         assertFalse(ImmutableTypes.include(new Prices(1, List.of())));
         assertFalse(ImmutableTypes.include(new History(new Instant[0])));
         assertFalse(ImmutableTypes.include(new long[0]));
-        assertFalse(ImmutableTypes.include(new StringBuilder()));
+        assertFalse(ImmutableTypes.include(new AtomicInteger()));
     }
 }

@@ -52,12 +52,11 @@ final class ReleaseMutants {
                                         TABLES_TEST + "theReleaseChangesAtItsPositionAndNeverFalls",
                                         "it needs a rise that a later one overtakes"),
                         Mutant.of("child-without-release", "C9", "the child of a split begins at release 1")
-                                .in(
-                                        TABLES,
-                                        "ReleaseCodec.writeSection(agreedRelease, out);\n"
-                                                + "            FormatSection.write(usesNewFormats, out);\n"
-                                                + "            sessions.",
-                                        "FormatSection.write(usesNewFormats, out); sessions.")
+                                .in(TABLES, """
+                                        ReleaseCodec.writeSection(agreedRelease, out);
+                                                    FormatSection.write(usesNewFormats, out);
+                                                    sessions.\
+                                        """, "FormatSection.write(usesNewFormats, out); sessions.")
                                 .caughtBy(
                                         TABLES_TEST + "theChildOfASplitInheritsTheRelease",
                                         "the child soon follows the other groups of its host"),
