@@ -24,6 +24,8 @@ import io.paxos.typed.Codec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -86,6 +88,55 @@ class WholeCommandTest {
 
             assertEquals(1, add(cluster.leader(), "a"));
             awaitCount(cluster, 1);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aStoppedVoterDelaysNoSkipAndAgreesAfterItsReturn(Policy policy) {
+        try (var cluster = TestCluster.builder(WholeCommandTest::newCounter)
+                .configure(node -> node.onFailedCommand(policy))
+                .start()) {
+            add(cluster.leader(), "a");
+            awaitCount(cluster, 1);
+            cluster.stop(cluster.node(3));
+
+            assertRefusesBad(cluster.leader());
+            assertEquals(2, add(cluster.leader(), "b"));
+
+            assertEquals(3, add(cluster.start(3), "c"));
+            awaitCount(cluster, 3);
+        }
+    }
+
+    @Test
+    void aVoterThatIsCutOffAtTheCommandReadsTheSkipLater() throws InterruptedException {
+        var hasReachedCommand = new CountDownLatch(1);
+        var isCutOff = new CompletableFuture<Void>();
+        StateMachine slow = CommandCounter.MEMORY.create(command -> {
+            if (command.startsWith("bad")) {
+                hasReachedCommand.countDown();
+                isCutOff.join();
+                return Codec.STRING.encode("\ud83d").length > 0;
+            }
+            return false;
+        });
+        try (var cluster = TestCluster.<StateMachine>of(3, WholeCommandTest::newCounter)) {
+            add(cluster.leader(), "a");
+            cluster.stop(cluster.node(3));
+            PaxosNode sender = cluster.leader();
+            PaxosNode late = cluster.start(3, slow, node -> {});
+            awaitCount(cluster, 1);
+
+            var bad = submit(sender, "bad");
+            hasReachedCommand.await();
+            cluster.isolate(late);
+            isCutOff.complete(null);
+            assertTrue(rejectionOf(bad).contains(HALF_EMOJI));
+            assertEquals(2, add(sender, "b"));
+            cluster.heal();
+
+            awaitCount(cluster, 2);
         }
     }
 

@@ -178,12 +178,29 @@ final class Incident {
         return nodes;
     }
 
-    /** Returns the members that have neither failed nor answered. */
+    /** Returns the members that have neither failed nor answered, unless a skip need not wait for them. */
     List<NodeId> silentMembers(MembershipHistory members) {
+        if (hasMajorityMetLimit(members)) {
+            return List.of();
+        }
         List<NodeId> silent = new ArrayList<>(votersWith(
                 members, voter -> !hasFailed(voter) && !answers(voter) && !passed.containsKey(voter.node())));
         silent.addAll(learnersWith(members, learner -> kindsOf(learner).isEmpty() && !isKnownToRun(learner)));
         return silent;
+    }
+
+    /**
+     * A limit depends only on the log, so a silent member cannot have applied the command. When it returns, it learns
+     * the skip, or fails at the call and then reads the decision. A witness counts, because it makes no call.
+     */
+    private boolean hasMajorityMetLimit(MembershipHistory members) {
+        return open.cause() == OpenFailure.Cause.OVER_LIMIT
+                && membershipsOf(members).map(Membership::voters).allMatch(voters -> {
+                    long agreeing = voters.stream()
+                            .filter(voter -> voter.isWitness() || hasFailed(voter))
+                            .count();
+                    return 2 * agreeing > voters.size();
+                });
     }
 
     private static void add(List<NodeId> nodes, String predicate, List<String> reasons) {

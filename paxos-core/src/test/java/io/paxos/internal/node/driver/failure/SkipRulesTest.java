@@ -151,6 +151,37 @@ class SkipRulesTest {
         assertNeedsForce("[n2] has not answered, and may have applied the command", MEMBERS);
     }
 
+    private boolean isLimitSkipped(MembershipHistory members, Map<NodeId, Long> applied) {
+        var limit = new Incident(new OpenFailure(failure, OpenFailure.Cause.OVER_LIMIT, null, true), members, log);
+        limit.observe(applied, FLOOR);
+        return new SkipProposer(SETTLE_MILLIS).isDue(limit, members, 0);
+    }
+
+    @Test
+    void aLimitWaitsForAMajorityButNotForASilentMember() {
+        var third = new MemberId(new NodeId(5), new Incarnation(55));
+        var threeVoters = MembershipHistory.founded(
+                new Membership(1, List.of(A, B, third), List.of(L.node()), new QuorumSystem.Majority(), 8));
+
+        choose(notice(FAILED, A, 1));
+        assertFalse(isLimitSkipped(threeVoters, Map.of()));
+        assertTrue(isLimitSkipped(MEMBERS, Map.of()), "the witness completes the majority");
+
+        choose(notice(FAILED, B, 1));
+        assertTrue(isLimitSkipped(threeVoters, Map.of()));
+        assertFalse(isSkippedAutomatically(MEMBERS), "any other exception waits for the learner");
+    }
+
+    @Test
+    void aLimitIsNotSkippedIfAMemberShowsThatTheBuildsMayDiffer() {
+        choose(notice(FAILED, A, 1));
+        assertFalse(isLimitSkipped(MEMBERS, Map.of(B.node(), 40L)));
+        assertFalse(isLimitSkipped(MEMBERS, Map.of(L.node(), 40L)));
+
+        choose(notice(FAILED_IN_REPLAY, B, 2));
+        assertFalse(isLimitSkipped(MEMBERS, Map.of()));
+    }
+
     @Test
     void aFailureInAReplayNeedsForce() {
         choose(notice(FAILED, A, 1), notice(FAILED_IN_REPLAY, B, 2), notice(FAILED, L, 1));
