@@ -342,7 +342,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
             return super.executeAndEncode(command, entry);
         } catch (Throwable thrown) {
             state = before;
-            if (endsAtLimit(thrown)) {
+            if (mayEndWithoutSkip(entry, thrown)) {
                 recent.keepLastCommand();
                 EmittedEvents.markUndone(entry.events(), this, thrown);
             } else if (thrown instanceof OutOfMemoryError || undoModifications() || !canReplay()) {
@@ -355,11 +355,12 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     }
 
     /**
-     * Such a command has no skip in the log, so each replay runs its step again. A modification must then stay, because
-     * a replica without a recent copy cannot undo it. Neither does a member of version 0.6.0.
+     * A limit needs no skip, and neither does an exception that an outer state machine catches. Each replay then runs
+     * the step again. Its modification must stay, because version 0.6.0 and a replica without a recent copy keep it.
      */
-    private static boolean endsAtLimit(Throwable thrown) {
-        return thrown instanceof RuntimeException && EmittedEvents.LimitException.causing(thrown) != null;
+    private boolean mayEndWithoutSkip(Entry entry, Throwable thrown) {
+        return EmittedEvents.isInner(entry.events(), this)
+                || (thrown instanceof RuntimeException && EmittedEvents.LimitException.causing(thrown) != null);
     }
 
     /** Returns false if the state may still hold a change of the failed step. */

@@ -16,6 +16,7 @@ import io.paxos.ReadLevel;
 import io.paxos.ReplicatedLog;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.LossyValueException;
+import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
 import java.time.Duration;
@@ -105,6 +106,34 @@ class ModifiedStateInClustersTest {
             cluster.restart(cluster.node(3));
 
             assertCount(501, cluster);
+        }
+    }
+
+    @Test
+    void anExceptionThatAnOuterMachineCatchesLeavesTheSameStateOnAllMembers() {
+        var machines = new AtomicInteger();
+        try (var cluster = production(() -> new Catching(machine(machines.getAndIncrement() == 3 ? LARGE : SMALL)))) {
+            repeat(cluster.leader(), "copy", 1);
+
+            repeat(cluster.leader(), "modify and throw", 1);
+
+            assertCount(2, cluster);
+        }
+    }
+
+    private record Catching(StateMachine inner) implements StateMachine {
+        @Override
+        public byte[] apply(Entry entry) {
+            try {
+                return inner.apply(entry);
+            } catch (ArithmeticException thrown) {
+                return Codec.LONG.encode(-1L);
+            }
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return inner.query(query);
         }
     }
 

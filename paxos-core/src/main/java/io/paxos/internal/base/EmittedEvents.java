@@ -110,10 +110,11 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
 
     private @Nullable List<GroupMessage> messages;
 
-    /** The state machine that has thrown for the command, and has kept none of its changes. */
-    private @Nullable Object undoneBy;
+    /** The state machine that the node calls. Without a node, it is the first one that undoes the command. */
+    private @Nullable Object outermost;
 
     private int bytes;
+    private boolean isUndone;
     private boolean isSealed;
     private boolean isRefused;
     private boolean hasSqlError;
@@ -218,10 +219,26 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
         return isRefused;
     }
 
+    /** Records the state machine that the node calls for the entry. */
+    public static void markOutermost(List<byte[]> eventsOfEntry, Object machine) {
+        if (eventsOfEntry instanceof EmittedEvents emitted) {
+            emitted.outermost = machine;
+        }
+    }
+
+    /** Returns whether another state machine has passed the entry to this one, and so may catch its exception. */
+    @SuppressWarnings("ReferenceEquality") // Two state machines may be equal.
+    public static boolean isInner(List<byte[]> eventsOfEntry, Object machine) {
+        return eventsOfEntry instanceof EmittedEvents emitted
+                && emitted.outermost != null
+                && emitted.outermost != machine;
+    }
+
     /** Records that the entry's command has thrown, and that this state machine has kept none of its changes. */
     public static void markUndone(List<byte[]> eventsOfEntry, Object machine, Throwable thrown) {
-        if (eventsOfEntry instanceof EmittedEvents emitted) {
-            emitted.undoneBy = machine;
+        if (eventsOfEntry instanceof EmittedEvents emitted && !isInner(emitted, machine)) {
+            emitted.outermost = machine;
+            emitted.isUndone = true;
         }
         LimitException limit = LimitException.causing(thrown);
         if (limit != null) {
@@ -248,7 +265,7 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
     /** Returns false if only an inner state machine has undone its changes, because the outer one may have more. */
     @SuppressWarnings("ReferenceEquality") // Two state machines may be equal.
     public boolean isUndoneBy(Object machine) {
-        return undoneBy == machine;
+        return isUndone && outermost == machine;
     }
 
     /** Records, for a check, that a migration has failed, or a statement for another reason than a constraint. */

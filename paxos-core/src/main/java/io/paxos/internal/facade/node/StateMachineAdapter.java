@@ -112,6 +112,7 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
 
     @Override
     public byte[] apply(Entry entry) {
+        EmittedEvents.markOutermost(entry.events(), machine);
         try {
             return machine.apply(entry);
         } catch (RuntimeException thrown) {
