@@ -3,6 +3,7 @@ package io.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
@@ -225,6 +226,21 @@ final class EarlySnapshotTest {
             cluster.await("the node waits", () -> node.failedCommand().isPresent());
             cluster.stop(node);
             assertEquals(List.of(), snapshotsOf(cluster));
+        }
+    }
+
+    @Test
+    void aSeriesOfReplaysAfterFailedCommandsEndsWithASnapshot() {
+        try (var cluster = start(node -> node.onFailedCommand(FailedCommand.Policy.SKIP))) {
+            PaxosNode node = cluster.leader();
+            submit(node, 6);
+
+            for (int i = 0; i < 2; i++) {
+                assertThrows(InvalidCommandException.class, () -> node.submitAndWait(THROWS, WAIT));
+            }
+
+            cluster.await("a snapshot follows", () -> node.status().snapshotSlot() > 0);
+            assertEquals(7, submit(node, 1));
         }
     }
 

@@ -272,6 +272,12 @@ public final class TaskApplier {
         };
     }
 
+    private void reportRepeat(long millis) {
+        if (millis > 0) {
+            inbox.putWithoutWakeup(driver -> driver.snapshots().onRepeated(millis));
+        }
+    }
+
     private void runAll(List<ApplyTask> deferred, Owner owner) throws IOException {
         if (!deferred.isEmpty()) {
             run(deferred, owner);
@@ -341,7 +347,11 @@ public final class TaskApplier {
         if (task instanceof ApplyTask.Install) {
             snapshots.queuedInstall = null;
         }
+        long repeatBeganMillis = task instanceof ApplyTask.Repeat ? clockMillis.getAsLong() : 0;
         if (failures.take(task, owner)) {
+            if (task instanceof ApplyTask.Repeat) {
+                reportRepeat(clockMillis.getAsLong() - repeatBeganMillis);
+            }
             runAll(failures.afterStep(), owner);
             return;
         }

@@ -64,6 +64,13 @@ final class ReplayCost {
         }
     }
 
+    /** Counts a replay after a failed command. A series of short replays thus makes a snapshot due. */
+    void onRepeated(long millis) {
+        if (slotMicros > 0) {
+            replayMicros += 1_000 * millis;
+        }
+    }
+
     void onEvents() {
         hasEvents = true;
     }

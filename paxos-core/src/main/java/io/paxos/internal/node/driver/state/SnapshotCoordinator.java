@@ -262,6 +262,11 @@ public final class SnapshotCoordinator {
         replayCost.onExecuted(commands, millis);
     }
 
+    /** Counts the time of a replay that undoes a failed command, because the next failure needs it again. */
+    public void onRepeated(long millis) {
+        replayCost.onRepeated(millis);
+    }
+
     public void onSnapshotNeeded(Notice.SnapshotNeeded needed) {
         if ((log.isWanted() || policy.prefersLog()) && feed.applied() >= log.floor()) {
             trimmedPeers.add(needed, nowMillis);

@@ -50,6 +50,7 @@ final class ReplayCostTest {
     void anExplicitIntervalTurnsEarlySnapshotsOff() {
         var off = new ReplayCost(0);
         off.onExecuted(1_000_000, 60_000);
+        off.onRepeated(60_000);
         off.onApplied(1_000_000, 1_000_000, 0);
         assertFalse(off.isSnapshotDue(0));
         assertFalse(off.isSnapshotDueAtClose());
