@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
 class PeerConnectionTest {
 
     @ParameterizedTest
-    @CsvSource({"1, 1", "2, 2", "3, 3", "4, 4", "5, 5", "6, 6", "9, 7"})
+    @CsvSource({"1, 1", "2, 2", "3, 3", "4, 4", "5, 5", "6, 6", "7, 7", "9, 8"})
     void peerReceivesExactlyTheMessagesOfTheCommonVersion(int peerVersionMax, int common) throws IOException {
         try (FakePeer peer = peer(() -> peerVersionMax);
                 NettyTransport node = builder(peer).build()) {
