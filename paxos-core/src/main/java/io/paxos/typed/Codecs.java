@@ -27,6 +27,7 @@ import java.util.function.ToIntFunction;
 public record Codecs<C, R, Q, A>(
         Codec<C> commands, Codec<R> results, Codec<Q> queries, Codec<A> answers, ToIntFunction<? super C> releases) {
 
+    @SuppressWarnings("UnnecessaryLambda") // One instance keeps the records of equal codecs equal.
     private static final ToIntFunction<Object> ANY_RELEASE = command -> 0;
 
     public Codecs {
