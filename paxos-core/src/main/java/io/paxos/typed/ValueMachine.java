@@ -344,7 +344,9 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
             state = before;
             if (mayEndWithoutSkip(entry, thrown)) {
                 recent.keepLastCommand();
-                EmittedEvents.markUndone(entry.events(), this, thrown);
+                if (!leavesUndoToReplay(entry)) {
+                    EmittedEvents.markUndone(entry.events(), this, thrown);
+                }
             } else if (thrown instanceof OutOfMemoryError || undoModifications() || !canReplay()) {
                 EmittedEvents.markUndone(entry.events(), this, thrown);
             } else {
@@ -355,12 +357,23 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     }
 
     /**
-     * A limit needs no skip, and neither does an exception that an outer state machine catches. Each replay then runs
-     * the step again. Its modification must stay, because version 0.6.0 and a replica without a recent copy keep it.
+     * A limit may need no skip, and neither does an exception that an outer state machine catches. Each replay then
+     * runs the step again. So the recent copy must not undo it: version 0.6.0 and other replicas have no such copy.
      */
     private boolean mayEndWithoutSkip(Entry entry, Throwable thrown) {
         return EmittedEvents.isInner(entry.events(), this)
                 || (thrown instanceof RuntimeException && EmittedEvents.LimitException.causing(thrown) != null);
+    }
+
+    /**
+     * After the switch, the node skips a command that a limit has ended and that is not undone, and then replays. Only
+     * the state's class decides that, because all replicas must agree on the need for a skip.
+     */
+    private boolean leavesUndoToReplay(Entry entry) {
+        return EmittedEvents.mustBeWhole(entry.events())
+                && !EmittedEvents.isInner(entry.events(), this)
+                && !ImmutableTypes.include(state)
+                && canReplay();
     }
 
     /** Returns false if the state may still hold a change of the failed step. */

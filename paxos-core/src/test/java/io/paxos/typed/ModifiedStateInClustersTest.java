@@ -9,7 +9,6 @@ import static io.paxos.typed.ArrayCounter.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.paxos.CommandTooLargeException;
 import io.paxos.InvalidCommandException;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
@@ -96,16 +95,16 @@ class ModifiedStateInClustersTest {
     }
 
     @Test
-    void tooManyEventsLeaveTheSameStateOnAllMembersAlsoInAReplay() {
+    void tooManyEventsLeaveNoModificationOnAnyMemberAlsoInAReplay() {
         var machines = new AtomicInteger();
         try (var cluster = production(() -> machine(machines.getAndIncrement() == 3 ? LARGE : SMALL))) {
             repeat(cluster.leader(), "copy", 500);
-            assertThrows(CommandTooLargeException.class, () -> CODECS.on(cluster.leader())
+            assertThrows(InvalidCommandException.class, () -> CODECS.on(cluster.leader())
                     .submitAndWait("modify and emit", TIMEOUT));
 
             cluster.restart(cluster.node(3));
 
-            assertCount(501, cluster);
+            assertCount(500, cluster);
         }
     }
 

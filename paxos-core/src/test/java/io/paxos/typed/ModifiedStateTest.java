@@ -91,7 +91,7 @@ class ModifiedStateTest {
     }
 
     @Test
-    void aLimitAfterTheSwitchLeavesTheSameStateWithAndWithoutACopy() {
+    void aLimitAfterTheSwitchNeedsAReplayWithAndWithoutACopy() {
         for (String command : List.of("modify and emit", "modify and cut")) {
             for (Codec<long[]> states : List.of(SMALL, LARGE)) {
                 var machine = machine(states);
@@ -101,8 +101,7 @@ class ModifiedStateTest {
 
                 var thrown = assertThrows(IllegalArgumentException.class, () -> machine.apply(entry));
 
-                assertTrue(EmittedEvents.LimitException.causing(thrown).isUndoneBy(machine), command);
-                assertEquals(2, machine.state()[0], command);
+                assertFalse(EmittedEvents.LimitException.causing(thrown).isUndoneBy(machine), command);
             }
         }
     }
