@@ -119,7 +119,7 @@ public record Entry(
      * the same {@link #events} and {@link #commitTime}.
      *
      * <p>If {@code apply} does not catch the refusal of an oversized event, the command has no effect.
-     * {@code RocksStateMachine} undoes it, as does a {@code ValueMachine} without a mutable part. The submitter gets a
+     * {@code ValueMachine} and {@code RocksStateMachine} undo the command, and its submitter gets a
      * {@code CommandTooLargeException}. {@code SqliteStateMachine} treats it as an error of the data. With any other
      * machine, the cluster skips the command, and the submitter gets an {@code InvalidCommandException}. Each node then
      * replays the log since its last snapshot. If the machine has no snapshots, the node stops, and needs a restart.

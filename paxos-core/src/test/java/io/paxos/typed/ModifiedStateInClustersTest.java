@@ -9,6 +9,7 @@ import static io.paxos.typed.ArrayCounter.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.paxos.CommandTooLargeException;
 import io.paxos.InvalidCommandException;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
@@ -95,16 +96,29 @@ class ModifiedStateInClustersTest {
     }
 
     @Test
-    void tooManyEventsLeaveNoModificationOnAnyMemberAlsoInAReplay() {
+    void halfAnEmojiLeavesNoModificationOnAnyMember() {
+        var machines = new AtomicInteger();
+        try (var cluster = production(() -> machine(machines.getAndIncrement() == 3 ? LARGE : SMALL))) {
+            repeat(cluster.leader(), "copy", 5);
+            refusalOf(cluster.leader(), "modify and cut");
+
+            cluster.restart(cluster.node(3));
+
+            assertCount(5, cluster);
+        }
+    }
+
+    @Test
+    void tooManyEventsLeaveTheSameStateOnAllMembersAlsoInAReplay() {
         var machines = new AtomicInteger();
         try (var cluster = production(() -> machine(machines.getAndIncrement() == 3 ? LARGE : SMALL))) {
             repeat(cluster.leader(), "copy", 500);
-            assertThrows(InvalidCommandException.class, () -> CODECS.on(cluster.leader())
+            assertThrows(CommandTooLargeException.class, () -> CODECS.on(cluster.leader())
                     .submitAndWait("modify and emit", TIMEOUT));
 
             cluster.restart(cluster.node(3));
 
-            assertCount(500, cluster);
+            assertCount(501, cluster);
         }
     }
 

@@ -91,7 +91,7 @@ class ModifiedStateTest {
     }
 
     @Test
-    void aLimitAfterTheSwitchNeedsAReplayWithAndWithoutACopy() {
+    void aLimitAfterTheSwitchEndsAlikeWithAndWithoutACopy() {
         for (String command : List.of("modify and emit", "modify and cut")) {
             for (Codec<long[]> states : List.of(SMALL, LARGE)) {
                 var machine = machine(states);
@@ -101,7 +101,10 @@ class ModifiedStateTest {
 
                 var thrown = assertThrows(IllegalArgumentException.class, () -> machine.apply(entry));
 
-                assertFalse(EmittedEvents.LimitException.causing(thrown).isUndoneBy(machine), command);
+                boolean needsReplay =
+                        !EmittedEvents.LimitException.causing(thrown).isUndoneBy(machine);
+                assertEquals(command.endsWith("cut"), needsReplay, command);
+                assertEquals(2, machine.state()[0], command);
             }
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.json;
 
-import static io.paxos.internal.base.Checks.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.internal.base.IgnoredFieldException;
@@ -93,16 +92,38 @@ public final class JsonCodec<T> {
      */
     public T decodeFromCaller(byte[] json) {
         T value = decodeWhole(json);
-        if (!Arrays.equals(json, binding.write(value))) {
-            checkArgument(
-                    Arrays.equals(json, new String(json, UTF_8).getBytes(UTF_8))
-                            && JsonOutline.of(json).isPresent(),
-                    "the text is not JSON in UTF-8");
-            JsonOutline.findRepeated(json, survey.namesByAlias()).ifPresent(field -> {
+        byte[] usual = binding.write(value);
+        if (!Arrays.equals(json, usual)) {
+            Field root = JsonOutline.of(json)
+                    .filter(unused -> Arrays.equals(json, new String(json, UTF_8).getBytes(UTF_8)))
+                    .orElseThrow(() -> new IllegalArgumentException("the text is not JSON in UTF-8"));
+            JsonOutline.findRepeated(json).ifPresent(field -> {
                 throw new IllegalArgumentException(FieldPath.subject(field.path()) + " occurs twice");
             });
+            if (survey.hasOtherNames()) {
+                JsonOutline.of(usual).ifPresent(written -> requireOneNameEach(root, written));
+            }
         }
         return value;
+    }
+
+    /** All fields with a value are known. So if objects have more of them than usual, one is there under two names. */
+    private static void requireOneNameEach(Field given, Field written) {
+        if (valuesBelow(given) > valuesBelow(written)) {
+            throw new IllegalArgumentException(FieldPath.subject(given.path()) + " has one field under two names");
+        }
+        given.children().forEach((name, child) -> {
+            Field twin = written.children().get(name);
+            if (twin != null) {
+                requireOneNameEach(child, twin);
+            }
+        });
+    }
+
+    private static int valuesBelow(Field parent) {
+        return parent.children().values().stream()
+                .mapToInt(child -> child.values().size())
+                .sum();
     }
 
     Decoded<T> decodeWithLosses(byte[] json) {
@@ -118,8 +139,7 @@ public final class JsonCodec<T> {
                 .filter(field -> survey.isOpaque() || unknown.contains(field.name()))
                 .toList();
         // Jackson reports only names, and one name can be an alias in one place and unknown in another.
-        boolean isCertain = !survey.isOpaque()
-                && Collections.disjoint(unknown, survey.namesByAlias().keySet());
+        boolean isCertain = !survey.isOpaque() && Collections.disjoint(unknown, survey.aliases());
         return new Decoded<>(
                 value, isCertain ? suspects : new IgnoredFields(json, value, this::decode).possiblyIgnored(suspects));
     }

@@ -81,7 +81,6 @@ final class JsonOutline {
 
     private final byte[] json;
     private int at;
-    private Map<String, String> namesByAlias = Map.of();
     private @Nullable Field repeated;
 
     private JsonOutline(byte[] json) {
@@ -93,10 +92,9 @@ final class JsonOutline {
         return new JsonOutline(json).parse();
     }
 
-    /** Returns a field that one object has twice, perhaps once under an alias. */
-    static Optional<Field> findRepeated(byte[] json, Map<String, String> namesByAlias) {
+    /** Returns a field that one object has twice. */
+    static Optional<Field> findRepeated(byte[] json) {
         var parser = new JsonOutline(json);
-        parser.namesByAlias = namesByAlias;
         return parser.parse().map(root -> parser.repeated);
     }
 
@@ -132,9 +130,7 @@ final class JsonOutline {
             int object = at;
             for (boolean isFirst = true; !skip('}'); isFirst = false) {
                 require((isFirst || skip(',')) && skip('"'));
-                String written = parseText();
-                Field child = field.children.computeIfAbsent(
-                        namesByAlias.getOrDefault(written, written), name -> new Field(field, name));
+                Field child = field.children.computeIfAbsent(parseText(), name -> new Field(field, name));
                 if (child.lastObject == object) {
                     repeated = child;
                 }

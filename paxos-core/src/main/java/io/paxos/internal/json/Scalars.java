@@ -41,7 +41,6 @@ final class Scalars {
     static final List<Class<?>> PRIMITIVE_ARRAYS =
             List.of(boolean[].class, short[].class, int[].class, long[].class, float[].class, double[].class);
 
-    private static final int UUID_CHARS = 36;
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 
     private final Map<Class<?>, Scalar> byType = new HashMap<>();
@@ -180,8 +179,9 @@ final class Scalars {
     }
 
     private static UUID parseUuid(String text) {
-        checkArgument(text.length() == UUID_CHARS, "a short form");
-        return UUID.fromString(text);
+        UUID id = UUID.fromString(text); // It pads and cuts the groups.
+        checkArgument(id.toString().equalsIgnoreCase(text), "another form");
+        return id;
     }
 
     private static TimeZone parseTimeZone(String text) {

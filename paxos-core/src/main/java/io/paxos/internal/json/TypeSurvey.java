@@ -13,7 +13,6 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
-import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -39,7 +38,6 @@ import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Currency;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +92,8 @@ final class TypeSurvey {
     private static final Set<String> OPAQUE_ANNOTATIONS = Set.of("JsonDeserialize", "JsonUnwrapped", "JsonAnySetter");
 
     private final Set<Type> seen = new HashSet<>();
-    private final Map<String, String> namesByAlias = new HashMap<>();
+    private final Set<String> aliases = new HashSet<>();
+    private boolean hasNaming;
     private boolean isPlain = true;
     private boolean isOpaque;
     private boolean isOpen;
@@ -120,8 +119,13 @@ final class TypeSurvey {
         return isOpen;
     }
 
-    Map<String, String> namesByAlias() {
-        return namesByAlias;
+    /** Returns whether some field is read under more than one name. */
+    boolean hasOtherNames() {
+        return hasNaming || !aliases.isEmpty();
+    }
+
+    Set<String> aliases() {
+        return aliases;
     }
 
     /** Returns the version that sees the type's annotations. A few annotations belong to only one version. */
@@ -172,7 +176,8 @@ final class TypeSurvey {
                     || Map.class.isAssignableFrom(type);
         } else {
             isPlain &= type.isRecord() || (type.isEnum() ? !hasLabels(type) : isAnnotatedInterface(type));
-            isPlain &= !FieldNaming.isDeclaredFor(type);
+            hasNaming |= FieldNaming.isDeclaredFor(type);
+            isPlain &= !hasNaming;
             isOpen |= Modifier.isAbstract(type.getModifiers()) && !type.isSealed() && !type.isEnum();
             AnnotationRules.withSupertypes(type).forEach(this::visitAnnotationsIn);
             if (!type.isEnum()) {
@@ -235,21 +240,13 @@ final class TypeSurvey {
                 isOpaque |= OPAQUE_ANNOTATIONS.contains(kind.getSimpleName());
             }
             if (annotation instanceof JsonAlias alias) {
-                List.of(alias.value()).forEach(old -> namesByAlias.putIfAbsent(old, storedNameOf(element)));
+                aliases.addAll(List.of(alias.value()));
             } else if (annotation instanceof JsonSubTypes kinds) {
                 Arrays.stream(kinds.value()).map(JsonSubTypes.Type::value).forEach(this::visit);
             }
         }
         needsJackson2 |= hasVersion2 && !hasVersion3;
         needsJackson3 |= hasVersion3 && !hasVersion2;
-    }
-
-    private static String storedNameOf(AnnotatedElement element) {
-        JsonProperty named = element.getAnnotation(JsonProperty.class);
-        if (named != null && !named.value().isEmpty()) {
-            return named.value();
-        }
-        return element instanceof Member member ? member.getName() : element.toString();
     }
 
     private static boolean isPlainAnnotation(Annotation annotation) {

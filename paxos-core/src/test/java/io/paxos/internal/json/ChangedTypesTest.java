@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ final class ChangedTypesTest {
             Set<String> set,
             long[] longs,
             Map<Integer, String> byNumber,
+            UUID id,
             Paid paid) {}
 
     /** The date makes tables try the format of library 0.6.0 first. */
@@ -103,6 +105,7 @@ final class ChangedTypesTest {
             longs    | [1,null]
             longs    | [1.5]
             byNumber | {'01':'a'}
+            id       | '123456789-123-1234-1234-123456789012'
             paid     | {'@type':'Refunded','cents':5}
             """)
     void aValueThatWouldChangeIsRefusedWithItsField(String field, String stored) {
@@ -180,7 +183,12 @@ final class ChangedTypesTest {
         for (JsonCodec<Order> codec : codecsOf(Order.class)) {
             assertEquals(new Order("x", 0, null), codec.decodeFromCaller(json("{ 'note':'x' }")));
             assertRefusal("count occurs twice", () -> codec.decodeFromCaller(json("{'count':1,'count':2}")));
-            assertRefusal("count occurs twice", () -> codec.decodeFromCaller(json("{'count':1,'n':2}")));
+            assertEquals(
+                    "the value has one field under two names",
+                    assertThrows(
+                                    IllegalArgumentException.class,
+                                    () -> codec.decodeFromCaller(json("{'count':1,'n':2}")))
+                            .getMessage());
             assertThrows(IllegalArgumentException.class, () -> codec.decodeFromCaller(malformed));
         }
     }
