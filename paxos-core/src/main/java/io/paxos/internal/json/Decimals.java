@@ -8,6 +8,7 @@ import java.math.BigInteger;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,12 @@ abstract class Decimals {
 
     /** A normal double holds each number with at most this many digits. */
     private static final int CERTAIN_DIGITS = 15;
+
+    private static final double[] EXACT_POWERS_OF_TEN =
+            DoubleStream.iterate(1, power -> power * 10).limit(23).toArray();
+
+    /** Far above the rounding errors in {@link #isClearlyShortest}. */
+    private static final double MARGIN = 1e-6;
 
     private static final int OLD_DOUBLE_DIGITS_MAX = 18;
     private static final int OLD_FLOAT_DIGITS_MAX = 9;
@@ -79,7 +86,33 @@ abstract class Decimals {
     private boolean isDouble(String text, double value) {
         boolean isShort =
                 text.length() <= CERTAIN_DIGITS && Math.abs(value) >= Double.MIN_NORMAL && Double.isFinite(value);
-        return isShort || isSameNumber(text, value, shortestText(value), OLD_DOUBLE_DIGITS_MAX);
+        return isShort
+                || isClearlyShortest(text, value)
+                || isSameNumber(text, value, shortestText(value), OLD_DOUBLE_DIGITS_MAX);
+    }
+
+    /**
+     * Recognizes most shortest texts without writing the value again, which takes longer than parsing it. A text is the
+     * shortest if no other of its length is nearer to the value, and if no shorter one is read as that value.
+     *
+     * @param value the double that is nearest to the text
+     * @return false in doubt
+     */
+    static boolean isClearlyShortest(String text, double value) {
+        int point = text.indexOf('.');
+        int scale = text.length() - 1 - point;
+        if (point < 0 || scale >= EXACT_POWERS_OF_TEN.length || text.indexOf('E') >= 0 || text.indexOf('e') >= 0) {
+            return false;
+        }
+        // The unit is the text's last place. The fused operation returns what the product has lost.
+        double power = EXACT_POWERS_OF_TEN[scale];
+        double scaled = Math.abs(value) * power;
+        long tens = (long) scaled / 10 * 10;
+        double rest = scaled < 0x1p53 ? scaled - (double) tens : (double) ((long) scaled - tens);
+        double sum = rest + Math.fma(Math.abs(value), power, -scaled);
+        double lastPlace = sum - 10 * Math.floor(sum / 10);
+        return Math.abs(lastPlace - (text.charAt(text.length() - 1) - '0')) < 0.5 - MARGIN
+                && Math.min(lastPlace, 10 - lastPlace) > Math.ulp(value) * power / 2 + MARGIN;
     }
 
     private static boolean isSameNumber(String text, double value, String shortest, int oldDigitsMax) {

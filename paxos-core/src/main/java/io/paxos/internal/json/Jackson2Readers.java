@@ -28,8 +28,6 @@ import com.fasterxml.jackson.databind.type.MapType;
 import com.fasterxml.jackson.databind.util.AccessPattern;
 import io.paxos.internal.json.Scalar.Token;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -162,11 +160,7 @@ final class Jackson2Readers extends BeanDeserializerModifier {
             if (!in.isExpectedStartArrayToken()) {
                 return context.handleUnexpectedToken(handledType(), in);
             }
-            List<Object> elements = new ArrayList<>();
-            while (in.nextToken() != JsonToken.END_ARRAY) {
-                elements.add(read(element, in, null));
-            }
-            return element.arrayOf(elements);
+            return element.readArray(() -> in.nextToken() == JsonToken.END_ARRAY ? null : read(element, in, null));
         }
     }
 

@@ -3,8 +3,6 @@ package io.paxos.internal.json;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import io.paxos.internal.json.Scalar.Token;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -169,11 +167,7 @@ final class Jackson3Readers extends ValueDeserializerModifier {
             if (!in.isExpectedStartArrayToken()) {
                 return context.handleUnexpectedToken(handledType(), in);
             }
-            List<Object> elements = new ArrayList<>();
-            while (in.nextToken() != JsonToken.END_ARRAY) {
-                elements.add(read(element, in, null));
-            }
-            return element.arrayOf(elements);
+            return element.readArray(() -> in.nextToken() == JsonToken.END_ARRAY ? null : read(element, in, null));
         }
     }
 

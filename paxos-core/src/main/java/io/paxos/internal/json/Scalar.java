@@ -4,7 +4,6 @@ package io.paxos.internal.json;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import java.lang.reflect.Array;
 import java.time.DateTimeException;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -43,6 +42,11 @@ record Scalar(
     }
 
     record Stored(Token token, String text) {}
+
+    interface Elements<E extends Exception> {
+        @Nullable
+        Object get() throws E;
+    }
 
     /** @throws IllegalArgumentException unless the type holds the token exactly */
     Object read(Token found, String text, @Nullable JsonFormat format) {
@@ -101,22 +105,35 @@ record Scalar(
         return type.isPrimitive() ? Array.get(Array.newInstance(type, 1), 0) : Scalars.EMPTY_OPTIONALS.get(type);
     }
 
-    /** Returns an array of this primitive type. Reflection is too slow for the frequent ones. */
-    Object arrayOf(List<Object> elements) {
-        if (type == long.class) {
-            return elements.stream().mapToLong(Long.class::cast).toArray();
+    /**
+     * Returns an array of this primitive type. Reflection is too slow for the frequent ones.
+     *
+     * @param next returns the next element, or null after the last one
+     */
+    <E extends Exception> Object readArray(Elements<E> next) throws E {
+        Object array = Array.newInstance(type, 0);
+        int size = 0;
+        for (Object element = next.get(); element != null; element = next.get()) {
+            if (size == Array.getLength(array)) {
+                array = copyOf(array, size, 2 * size + 16);
+            }
+            if (array instanceof long[] longs) {
+                longs[size++] = (Long) element;
+            } else if (array instanceof int[] ints) {
+                ints[size++] = (Integer) element;
+            } else if (array instanceof double[] doubles) {
+                doubles[size++] = (Double) element;
+            } else {
+                Array.set(array, size++, element);
+            }
         }
-        if (type == int.class) {
-            return elements.stream().mapToInt(Integer.class::cast).toArray();
-        }
-        if (type == double.class) {
-            return elements.stream().mapToDouble(Double.class::cast).toArray();
-        }
-        Object array = Array.newInstance(type, elements.size());
-        for (int i = 0; i < elements.size(); i++) {
-            Array.set(array, i, elements.get(i));
-        }
-        return array;
+        return copyOf(array, size, size);
+    }
+
+    private Object copyOf(Object array, int size, int capacity) {
+        Object copy = Array.newInstance(type, capacity);
+        System.arraycopy(array, 0, copy, 0, size);
+        return copy;
     }
 
     IllegalArgumentException mismatch(Token found) {
