@@ -38,7 +38,6 @@ module io.paxos {
     exports io.paxos.model;
     exports io.paxos.opentelemetry;
     exports io.paxos.rocksdb;
-    exports io.paxos.session;
     exports io.paxos.simulation;
     exports io.paxos.simulation.check;
     exports io.paxos.simulation.property;
@@ -67,8 +66,14 @@ module io.paxos {
             io.paxos.transport.netty;
     exports io.paxos.internal.host.placement to
             io.paxos.transport.netty;
+    exports io.paxos.internal.message to
+            io.paxos.transport.netty;
+    exports io.paxos.internal.model to
+            io.paxos.transport.netty;
     exports io.paxos.internal.node.callback to
             io.paxos.transport.netty;
     exports io.paxos.internal.node.client to
+            io.paxos.transport.netty;
+    exports io.paxos.internal.session to
             io.paxos.transport.netty;
 }

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionCensus;
+import io.paxos.internal.session.SessionReceiver;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionCensus;
-import io.paxos.session.SessionReceiver;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -23,9 +23,9 @@ import java.util.function.LongConsumer;
  * {@link SessionId} has a random tag and the owner 0, which means that no node owns the session. A <em>boot</em> number
  * counts the starts of a session's owner. For a client, it is always 1.
  *
- * <p>A client's first command is a {@code SESSION_OPEN} with sequence 1 and a {@link io.paxos.session.SessionOpening}.
- * After the answer, further commands start at sequence 2. A session may attach to several nodes and move between them.
- * Each node reports all results that it knows.
+ * <p>A client's first command is a {@code SESSION_OPEN} with sequence 1 and a
+ * {@link io.paxos.internal.session.SessionOpening}. After the answer, further commands start at sequence 2. A session
+ * may attach to several nodes and move between them. Each node reports all results that it knows.
  *
  * <p>All methods are thread-safe and do not block.
  */

@@ -3,12 +3,12 @@ package io.paxos;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
+import io.paxos.internal.journal.SegmentedJournal;
 import io.paxos.internal.node.failure.ApplyFailure;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.FailureFile;
-import io.paxos.journal.SegmentedJournal;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.Position;
-import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,7 +6,7 @@ import static io.paxos.internal.base.Checks.checkState;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.routed.JointReadPort;
 import io.paxos.internal.group.sender.JointReadRun;
-import io.paxos.model.CommitTimes;
+import io.paxos.internal.model.CommitTimes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.journal.JournalDamage;
-import io.paxos.model.SlotRange;
+import io.paxos.internal.journal.JournalDamage;
+import io.paxos.internal.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 

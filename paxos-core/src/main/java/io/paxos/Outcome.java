@@ -2,8 +2,8 @@
 package io.paxos;
 
 import io.paxos.internal.base.admission.RefusalTexts;
+import io.paxos.internal.model.BytesPreview;
 import io.paxos.internal.node.client.CommandOutcome;
-import io.paxos.model.BytesPreview;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import java.util.Optional;

@@ -2,9 +2,9 @@
 package io.paxos;
 
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.model.CommitTimes;
+import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.model.Slots;
 import io.paxos.model.Position;
-import io.paxos.model.Slots;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.model.BytesPreview;
+import io.paxos.internal.model.BytesPreview;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand.Part;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
 import io.paxos.model.Entry;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.SessionId;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
-import io.paxos.snapshot.SnapshotSource;
 import io.paxos.transport.InProcessNetwork;
 import java.io.DataInput;
 import java.io.IOException;

@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.journal.JournalInspection;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
-import io.paxos.snapshot.SnapshotSource;
 import io.paxos.transport.InProcessNetwork;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
@@ -159,7 +159,7 @@ final class BackupLogTest {
         }
         Path old = home.resolve("old");
         Files.write(old.resolve(SnapshotSource.fileOf(newer)), new byte[10]);
-        for (JournalInspection.Segment segment : JournalInspection.of(old).segments()) {
+        for (InspectedJournal.Segment segment : InspectedJournal.of(old).segments()) {
             Files.delete(old.resolve(segment.file()));
         }
         String shortfall = "the backup lacks " + (newer - older) + " slots after slot " + older + " (the snapshot of";

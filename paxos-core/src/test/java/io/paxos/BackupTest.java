@@ -10,11 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.snapshot.SnapshotSource;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.storage.FileStorage;
 import io.paxos.testing.TestCluster;
 import io.paxos.transport.InProcessNetwork;
 import java.io.ByteArrayOutputStream;

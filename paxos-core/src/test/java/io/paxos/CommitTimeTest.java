@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.CommitTimes;
+import io.paxos.internal.model.CommitTimes;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.testing.TestCluster;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.model.Entry;
-import io.paxos.snapshot.SnapshotSource;
 import io.paxos.testing.TestCluster;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;

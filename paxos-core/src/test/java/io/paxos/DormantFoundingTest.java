@@ -12,10 +12,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.ApiAccess;
 import io.paxos.internal.host.agent.HostIdentity;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.storage.FileTree;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.FileTree;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.transaction.TransactionOutcome;
 import java.io.IOException;

@@ -14,19 +14,19 @@ import io.paxos.internal.host.agent.DormantTable;
 import io.paxos.internal.host.agent.DormantTable.Row;
 import io.paxos.internal.host.agent.ReplicaDirectories;
 import io.paxos.internal.host.runtime.FileHostStorage;
-import io.paxos.journal.JournalInspection;
-import io.paxos.message.Claim;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.message.Claim;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HashSlotRange;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.storage.FileStorage;
 import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -308,7 +308,7 @@ class DormantRestartsTest {
     @Test
     void damageIsFoundWithoutARequest() throws IOException {
         for (int group = 2; group <= GROUPS; group++) { // The checks begin at a random group.
-            Files.delete(PaxosHost.logDirectories(directory).get(group).resolve(JournalInspection.fileOf(1)));
+            Files.delete(PaxosHost.logDirectories(directory).get(group).resolve(InspectedJournal.fileOf(1)));
         }
         try (PaxosHost<?> host = start(builder())) {
             eventually("a replica has failed", () -> !host.failedGroups().isEmpty());
@@ -318,7 +318,7 @@ class DormantRestartsTest {
 
     @Test
     void aFailedReplicaLeavesTheHostReadyForItsDormantOnes() throws Exception {
-        Files.delete(PaxosHost.logDirectories(directory).get(2).resolve(JournalInspection.fileOf(1)));
+        Files.delete(PaxosHost.logDirectories(directory).get(2).resolve(InspectedJournal.fileOf(1)));
         try (PaxosHost<?> host = start(builder().dormantAfter(Duration.ofMillis(1)))) {
             assertEquals(Optional.empty(), host.wakeGroup(2).get());
             eventually("no replica runs", () -> host.runningGroups().isEmpty());
@@ -411,7 +411,7 @@ class DormantRestartsTest {
 
     @Test
     void anUndeliveredMessageKeepsItsSenderRunning() throws IOException {
-        Files.delete(PaxosHost.logDirectories(directory).get(2).resolve(JournalInspection.fileOf(1)));
+        Files.delete(PaxosHost.logDirectories(directory).get(2).resolve(InspectedJournal.fileOf(1)));
         try (PaxosHost<?> host = start(builder())) {
             host.log(USED_GROUP).submit(Accounts.send("ann", 1, "2")).join();
             NodeHandle<?> sender = Internals.runtimeOf(host).group(USED_GROUP).orElseThrow();
@@ -435,8 +435,8 @@ class DormantRestartsTest {
                         "it is dormant", () -> Internals.dormantGroupsOf(host).contains(USED_GROUP));
             }
             assertEquals(3, balance(host));
-            assertTrue(Files.exists(replica.resolve(JournalInspection.fileOf(1))));
-            assertFalse(Files.exists(replica.resolve(JournalInspection.fileOf(2))));
+            assertTrue(Files.exists(replica.resolve(InspectedJournal.fileOf(1))));
+            assertFalse(Files.exists(replica.resolve(InspectedJournal.fileOf(2))));
         }
     }
 

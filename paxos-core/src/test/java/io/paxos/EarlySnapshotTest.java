@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.HeapDemand;
+import io.paxos.internal.snapshot.SnapshotSource;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.Entry;
-import io.paxos.model.HeapDemand;
 import io.paxos.model.Position;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.storage.FileStorage;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.typed.Codec;

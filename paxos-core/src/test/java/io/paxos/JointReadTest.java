@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.routed.JointReadPort;
 import io.paxos.internal.group.sender.JointReadRun;
-import io.paxos.model.CommitTimes;
+import io.paxos.internal.model.CommitTimes;
 import io.paxos.model.HashSlotRange;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.typed.Codec;

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.Ballot;
+import io.paxos.internal.model.Ballot;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;

@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.Batch;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.CorruptValueException;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.snapshot.RestoreMark;
 import io.paxos.model.ClusterId;
-import io.paxos.model.CorruptValueException;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.model.Value;
-import io.paxos.snapshot.RestoreMark;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.typed.Codec;

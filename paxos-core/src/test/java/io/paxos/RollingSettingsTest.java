@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
 import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
@@ -260,7 +260,7 @@ final class RollingSettingsTest {
         @Override
         public Object invoke(Object proxy, Method method, Object[] arguments) throws Exception {
             if (method.getName().equals("frameVersion")) {
-                return FrameCodec.RELEASE_VERSION;
+                return FrameFormat.RELEASE_VERSION;
             } else if (method.getName().equals("start")) {
                 receiver = (Transport.Receiver) arguments[1];
                 arguments[1] = (Transport.Receiver) this::receive;
@@ -274,18 +274,18 @@ final class RollingSettingsTest {
             if (frame.message() instanceof Message.Heartbeat) {
                 fromLeader = frame;
             }
-            if (FrameCodec.versionOf(frame.message()) <= FrameCodec.RELEASE_VERSION) {
+            if (FrameFormat.versionOf(frame.message()) <= FrameFormat.RELEASE_VERSION) {
                 receiver.receive(frame);
             }
         }
 
         private boolean passes(Frame frame) {
-            if (FrameCodec.versionOf(frame.message()) > FrameCodec.RELEASE_VERSION) {
+            if (FrameFormat.versionOf(frame.message()) > FrameFormat.RELEASE_VERSION) {
                 unreadable.add(frame.message());
             }
             if (!refusesLarge
                     || !(frame.message() instanceof Message.Forward forward)
-                    || FrameCodec.encodedLength(frame) < LARGE_BYTES) {
+                    || FrameFormat.encodedLength(frame) < LARGE_BYTES) {
                 return true;
             }
             long first = forward.commands().get(0).sequence();

@@ -3,9 +3,9 @@ package io.paxos;
 
 import io.paxos.internal.facade.backup.DirectoryBackups;
 import io.paxos.internal.node.backup.RestoreWriter;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.Random;
 import java.util.function.Consumer;

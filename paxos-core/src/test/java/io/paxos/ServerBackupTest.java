@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.host.placement.PlacementCodec;
 import io.paxos.internal.host.placement.Plan;
-import io.paxos.journal.JournalInspection;
+import io.paxos.internal.journal.InspectedJournal;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
@@ -240,8 +240,7 @@ class ServerBackupTest {
             assertEquals(Set.of(0, 1, 2), PaxosHost.logDirectories(directory).keySet());
             for (Path log : PaxosHost.logDirectories(directory).values()) {
                 assertEquals(
-                        JournalInspection.Verdict.SOUND,
-                        JournalInspection.of(log).verdict());
+                        InspectedJournal.Verdict.SOUND, InspectedJournal.of(log).verdict());
             }
         }
     }

@@ -11,9 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionOpening;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionOpening;
 import io.paxos.testing.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;

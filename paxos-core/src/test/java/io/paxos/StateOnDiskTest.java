@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.snapshot.SnapshotSource;
 import io.paxos.testing.TestCluster;
 import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;

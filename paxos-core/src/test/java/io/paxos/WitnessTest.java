@@ -7,16 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
 import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.snapshot.SnapshotSource;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.storage.FileStorage;
 import io.paxos.testing.TestCluster;
 import io.paxos.transport.Transport;
 import java.io.DataInput;
@@ -304,7 +304,7 @@ class WitnessTest implements AutoCloseable {
                     asked.add(arguments[0]);
                 }
                 return method.getName().equals("frameVersion") && older.equals(arguments[0])
-                        ? (Object) (FrameCodec.HOST_VERSION - 1)
+                        ? (Object) (FrameFormat.HOST_VERSION - 1)
                         : method.invoke(real, arguments);
             };
             node.transport((Transport)

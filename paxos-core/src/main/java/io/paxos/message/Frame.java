@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.message;
 
+import io.paxos.internal.message.Message;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
 

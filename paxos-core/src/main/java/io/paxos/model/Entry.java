@@ -2,6 +2,7 @@
 package io.paxos.model;
 
 import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.model.BytesPreview;
 import java.time.Instant;
 import java.util.List;
 

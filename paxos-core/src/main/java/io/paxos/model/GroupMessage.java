@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import io.paxos.internal.model.BytesPreview;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalInt;

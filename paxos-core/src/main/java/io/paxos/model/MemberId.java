@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Incarnation;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,6 +3,7 @@ package io.paxos.model;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.model.Incarnation;
 import org.jspecify.annotations.Nullable;
 
 /**

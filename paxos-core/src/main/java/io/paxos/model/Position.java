@@ -3,6 +3,8 @@ package io.paxos.model;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.model.Slots;
+
 /**
  * The place of a command in the log. Positions are unique and totally ordered.
  *

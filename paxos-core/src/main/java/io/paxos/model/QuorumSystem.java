@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.VoterSet;
+
 /**
  * Defines which sets of voters can elect a leader (phase 1) and which can choose a value (phase 2). Every phase-1
  * quorum must intersect every phase-2 quorum (Howard, Malkhi, Spiegelman: Flexible Paxos, 2016, section 3).

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import io.paxos.internal.model.Incarnation;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 

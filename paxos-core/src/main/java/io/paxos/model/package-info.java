@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Value types: members, ballots, slots and quorums. Applications need six of them:
+ * The values of the API. Most applications need six of them:
  *
  * <ul>
  *   <li>{@link io.paxos.model.ClusterId}: the name of a cluster
@@ -11,11 +11,7 @@
  *   <li>{@link io.paxos.model.QuorumSystem}: the sets of voters that can decide
  * </ul>
  *
- * <p>The other types are public because transports, client servers and diagnostics use them. Later versions keep
- * them too.
- *
- * <p>Constructors reject impossible values. This package depends on no other package of the library. It uses no clock,
- * thread, file, socket or randomness.
+ * <p>Constructors reject impossible values.
  */
 @NullMarked
 package io.paxos.model;

@@ -4,6 +4,7 @@ package io.paxos.rocksdb;
 import static io.paxos.internal.base.Checks.checkPresent;
 import static io.paxos.internal.base.Checks.checkState;
 
+import io.paxos.internal.storage.PortableFiles;
 import io.paxos.internal.store.RowHash;
 import io.paxos.internal.store.UnusableMark;
 import io.paxos.internal.store.rocksdb.HashSlotSums;
@@ -12,7 +13,6 @@ import io.paxos.internal.store.rocksdb.RocksNative;
 import io.paxos.internal.store.rocksdb.RocksStore;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
-import io.paxos.storage.PortableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,99 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.snapshot;
 
-import io.paxos.model.SnapshotId;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.Storage;
+import io.paxos.internal.inspection.DirectoryReport;
+import io.paxos.internal.snapshot.InspectedSnapshot;
+import io.paxos.internal.snapshot.InspectedSnapshot.State;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
- * A report on one snapshot file in a node's directory. Create reports with {@link #of(Path)}. The inspection verifies
- * files as startup does, and writes nothing. Immutable.
+ * The condition of a stopped node's snapshots.
  *
- * @param file the file's name
- * @param slot the last slot that the snapshot includes; 0 if unknown
- * @param bytes the file's length
- * @param state the result of the inspection
- * @param detail the location and reason of a failure, or the id of a partial snapshot; otherwise empty
+ * @param verdict the worst finding
+ * @param report one human-readable line for each file. The wording can change
  */
-public record SnapshotInspection(String file, long slot, long bytes, State state, String detail) {
+public record SnapshotInspection(Verdict verdict, String report) {
 
-    /** The state of a snapshot file. */
-    public enum State {
-        /** All checksums match. */
-        WHOLE,
-        /** The file is damaged. Startup renames it and does not use it. */
+    /** The worst finding among the snapshots. Unfinished files do not count, because a start never uses them. */
+    public enum Verdict {
+        /** All checksums of all snapshots match. */
+        SOUND,
+        /** A snapshot is damaged, unreadable or of a newer format. A start does not use it. */
         DAMAGED,
-        /** The file is unreadable or has a newer format. Startup ignores it. */
-        UNUSABLE,
-        /** The file is an incomplete transfer from another member. The node can resume it. */
-        PART,
-        /** The node stopped while it wrote the file. Startup deletes it. */
-        UNFINISHED,
-        /** An earlier start found the file damaged and renamed it. */
-        SET_ASIDE
+        /** The directory holds no snapshot. */
+        NO_SNAPSHOT
     }
 
     /**
-     * Inspects all snapshot files of a stopped node on the calling thread. Returns the reports, sorted by file name.
+     * Reads and checks every snapshot, on the caller's thread. It changes no file.
      *
+     * @param directory the node's directory
      * @throws IOException if the directory cannot be read
      */
-    public static List<SnapshotInspection> of(Path directory) throws IOException {
-        return of(new FileStorage(directory));
-    }
-
-    /**
-     * Inspects the snapshot files of a {@link Storage}, which is an internal type. Applications use {@link #of(Path)}.
-     */
-    public static List<SnapshotInspection> of(Storage storage) throws IOException {
-        List<SnapshotInspection> reports = new ArrayList<>();
-        for (String name : storage.list()) {
-            long slot = SnapshotFileNames.slotOf(name);
-            SnapshotId part = SnapshotFileNames.idOfPart(name);
-            if (slot > 0) {
-                reports.add(inspectFile(storage, name, slot));
-            } else if (part != null) {
-                reports.add(new SnapshotInspection(name, part.slot(), size(storage, name), State.PART, "of " + part));
-            } else if (SnapshotFileNames.isTemporary(name) || SnapshotFileNames.isDamaged(name)) {
-                State state = SnapshotFileNames.isTemporary(name) ? State.UNFINISHED : State.SET_ASIDE;
-                reports.add(new SnapshotInspection(name, 0, size(storage, name), state, ""));
-            }
+    public static SnapshotInspection of(Path directory) throws IOException {
+        List<InspectedSnapshot> files = InspectedSnapshot.of(directory);
+        String report = files.stream()
+                .map(file -> DirectoryReport.describe(file) + (file.detail().isEmpty() ? "" : "; " + file.detail()))
+                .collect(Collectors.joining("\n"));
+        List<State> states = files.stream().map(InspectedSnapshot::state).toList();
+        if (states.contains(State.DAMAGED) || states.contains(State.UNUSABLE)) {
+            return new SnapshotInspection(Verdict.DAMAGED, report);
         }
-        return reports;
-    }
-
-    /**
-     * Inspects the directory of an {@code io.paxos.journal.FileStorage}.
-     *
-     * @deprecated use {@link #of(Path)}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // the annotation is not on the class path
-    public static List<SnapshotInspection> of(io.paxos.journal.Storage storage) throws IOException {
-        return of((Storage) storage);
-    }
-
-    private static SnapshotInspection inspectFile(Storage storage, String name, long slot) {
-        long bytes = 0;
-        try (SnapshotFile file = SnapshotFile.open(storage, name)) {
-            bytes = file.size();
-            SnapshotReader.verify(file, slot, WriteThrottle.NONE);
-            return new SnapshotInspection(name, slot, bytes, State.WHOLE, "");
-        } catch (SnapshotException unusable) {
-            State state = unusable.kind() == SnapshotException.Kind.DAMAGED ? State.DAMAGED : State.UNUSABLE;
-            return new SnapshotInspection(name, slot, bytes, state, String.valueOf(unusable.getMessage()));
-        }
-    }
-
-    private static long size(Storage storage, String name) {
-        try (SnapshotFile file = SnapshotFile.open(storage, name)) {
-            return file.size();
-        } catch (SnapshotException unreadable) {
-            return 0;
-        }
+        return new SnapshotInspection(states.contains(State.WHOLE) ? Verdict.SOUND : Verdict.NO_SNAPSHOT, report);
     }
 }

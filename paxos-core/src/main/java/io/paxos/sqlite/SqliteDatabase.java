@@ -2,9 +2,9 @@
 package io.paxos.sqlite;
 
 import io.paxos.internal.base.ThrowingSupplier;
+import io.paxos.internal.storage.PortableFiles;
 import io.paxos.internal.store.UnusableMark;
 import io.paxos.model.HashSlotRange;
-import io.paxos.storage.PortableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

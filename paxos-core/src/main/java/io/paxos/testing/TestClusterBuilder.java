@@ -5,7 +5,7 @@ import io.paxos.NodeBuilder;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.model.Membership;
+import io.paxos.internal.model.Membership;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.testing;
 
+import io.paxos.internal.storage.DirectoryTree;
+import io.paxos.internal.storage.FileTree;
 import io.paxos.model.NodeId;
-import io.paxos.storage.DirectoryTree;
-import io.paxos.storage.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import io.paxos.HostBuilder;
 import io.paxos.PaxosHost;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.model.Membership;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;

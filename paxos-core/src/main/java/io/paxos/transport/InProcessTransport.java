@@ -3,9 +3,9 @@ package io.paxos.transport;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.MemberAddress;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -137,7 +137,7 @@ public final class InProcessTransport implements Transport {
 
     private static long encodedLength(Frame frame) {
         try {
-            return FrameCodec.encodedLength(frame);
+            return FrameFormat.encodedLength(frame);
         } catch (IllegalArgumentException longerThanAnInt) {
             return Long.MAX_VALUE >> 1; // exceeds any link's capacity, so send drops the frame
         }
@@ -214,7 +214,7 @@ public final class InProcessTransport implements Transport {
 
     @Override
     public int frameVersion(NodeId peer) {
-        return FrameCodec.VERSION_MAX;
+        return FrameFormat.VERSION_MAX;
     }
 
     @Override

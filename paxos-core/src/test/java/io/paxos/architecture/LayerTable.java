@@ -74,6 +74,7 @@ final class LayerTable {
         row("hostlog", "base model storage");
         row("journal", "base model storage hostlog");
         row("snapshot", "base model storage");
+        row("inspection", "model journal snapshot");
 
         row("protocol", "base model message");
 
@@ -181,10 +182,10 @@ final class LayerTable {
 
     /** Returns the package of the type, in the form of the table. */
     String packageOf(JavaClass type) {
-        if (type.getName().equals(root + ".journal.Storage")) {
-            return "storage"; // the released name of storage.Storage
-        }
         String name = type.getPackageName();
+        if (type.getName().matches(".*\\.(Journal|Snapshot)Inspection(\\$.*)?")) {
+            return "inspection"; // Their exported packages share a name with the internal ones.
+        }
         return name.equals(root) ? API : name.substring(root.length() + 1).replaceFirst("^internal\\.", "");
     }
 

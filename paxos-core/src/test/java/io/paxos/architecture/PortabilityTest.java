@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Windows cannot open a directory, and refuses to rename or delete a file that another program reads. Only
- * {@code io.paxos.storage} knows these rules, so the main code of all modules must use its operations.
+ * {@code io.paxos.internal.storage} knows these rules, so the main code of all modules must use its operations.
  */
 class PortabilityTest {
     private static final Pattern RAW_OPERATION = Pattern.compile("\\bFileChannel(\\.|::)open\\b"
@@ -23,7 +23,7 @@ class PortabilityTest {
             + "|(\\.|::)renameTo\\b|new RandomAccessFile\\b");
 
     /** The benchmarks measure the operating system itself, and need Linux. */
-    private static final Pattern EXEMPT_PACKAGE = Pattern.compile("io.paxos.(storage|examples.bench)\\W");
+    private static final Pattern EXEMPT_PACKAGE = Pattern.compile("io.paxos.(internal.storage|examples.bench)\\W");
 
     @Test
     void onlyTheStorageLayerOpensChannelsRenamesAndDeletes() throws IOException {

@@ -2,17 +2,11 @@
 package io.paxos.build;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.TransactionalStateMachine;
-import io.paxos.journal.JournalDamage;
-import io.paxos.journal.JournalException;
-import io.paxos.journal.JournalInspection;
-import io.paxos.model.Decline;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.Internal;
-import io.paxos.snapshot.SnapshotInspection;
 import io.paxos.transaction.Transaction;
 import io.paxos.transaction.TransactionOutcome;
 import io.paxos.typed.TransactionalTypedStateMachine;
@@ -77,20 +71,11 @@ class ExportedApiTest {
     }
 
     @Test
-    void everyExportedTypeOutsideTheApiIsMarked() throws Exception {
-        assertEquals(
-                Set.of(JournalInspection.class, JournalDamage.class, JournalException.class),
-                ExportedApi.unmarkedTypesOf("io.paxos.journal"));
-        assertEquals(Set.of(SnapshotInspection.class), ExportedApi.unmarkedTypesOf("io.paxos.snapshot"));
-    }
-
-    @Test
     void theTypesForWorkAcrossGroupsArePartOfTheApi() throws Exception {
         assertTrue(ExportedApi.unmarkedTypesOf("io.paxos.transaction")
                 .containsAll(Set.of(Transaction.class, TransactionOutcome.class)));
         assertTrue(ExportedApi.unmarkedTypesOf("io.paxos").contains(TransactionalStateMachine.class));
         assertTrue(ExportedApi.unmarkedTypesOf("io.paxos.model").contains(GroupMessage.class));
-        assertFalse(ExportedApi.unmarkedTypesOf("io.paxos.model").contains(Decline.class));
         assertTrue(ExportedApi.unmarkedTypesOf("io.paxos.typed")
                 .containsAll(Set.of(
                         TransactionalTypedStateMachine.class,

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.cost;
 
-import io.paxos.journal.ForwardingStorage;
-import io.paxos.storage.Storage;
-import io.paxos.storage.StorageFile;
+import io.paxos.internal.journal.ForwardingStorage;
+import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.LongAdder;

@@ -2,6 +2,11 @@
 package io.paxos.cost;
 
 import io.paxos.internal.group.GroupRules;
+import io.paxos.internal.journal.JournalOptions;
+import io.paxos.internal.journal.SegmentedJournal;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.client.CommandOutcome;
@@ -21,15 +26,10 @@ import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.journal.JournalOptions;
-import io.paxos.journal.SegmentedJournal;
-import io.paxos.model.Ballot;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.ClusterId;
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
-import io.paxos.storage.FileStorage;
 import io.paxos.transport.InProcessNetwork;
 import java.io.Closeable;
 import java.io.IOException;

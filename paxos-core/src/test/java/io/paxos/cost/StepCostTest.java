@@ -82,7 +82,7 @@ class StepCostTest {
                     name + ", to one follower and back",
                     "bytes on the wire per byte of payload",
                     most,
-                    "FrameCodec and Batch: redundant fields");
+                    "FrameFormat and Batch: redundant fields");
             figures.add(new Figure(bound, members -> sum(members.members(), each -> each.bytesSent), 2.0 * BYTES));
             return this;
         }
@@ -140,7 +140,7 @@ class StepCostTest {
      * The codec has wider bounds, because escape analysis of its buffer views depends on earlier tests. The same work
      * allocates 320 bytes in isolation and 449 bytes in the full suite.
      */
-    private static final String CODEC = "FrameCodec";
+    private static final String CODEC = "FrameFormat";
 
     @Test
     void oneCommandAtATime() {

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.cost;
 
+import io.paxos.internal.journal.JournalOptions;
+import io.paxos.internal.journal.SegmentedJournal;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.apply.Appliers;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.DriverOptions;
@@ -20,17 +25,12 @@ import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.journal.JournalOptions;
-import io.paxos.journal.SegmentedJournal;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import io.paxos.storage.FileStorage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -178,7 +178,7 @@ final class TurnedMember implements IdealLinkPorts, Closeable {
     private void decode() {
         long before = ThreadCosts.allocatedHere();
         for (int i = 0; i < inbox.size(); i++) {
-            received.add(FrameCodec.decode(inbox.get(i)));
+            received.add(FrameFormat.decode(inbox.get(i)));
         }
         count(Part.DECODE, before);
         inbox.clear();
@@ -187,7 +187,7 @@ final class TurnedMember implements IdealLinkPorts, Closeable {
     private void encode() {
         for (int i = 0; i < frames.size(); i++) {
             long before = ThreadCosts.allocatedHere();
-            FrameCodec.encode(frames.get(i), frame.clear());
+            FrameFormat.encode(frames.get(i), frame.clear());
             count(Part.ENCODE, before);
             framesSent++;
             bytesSent += frame.position();

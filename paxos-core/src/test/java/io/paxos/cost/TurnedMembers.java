@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.cost;
 
+import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import java.io.Closeable;

@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.model.QuorumSystem.FlexibleSizes;
 import io.paxos.model.QuorumSystem.Majority;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,7 +77,9 @@ class QuorumSystemTest {
     @Test
     void aMembershipCannotBeMadeOfASystemThatDoesNotFit() {
         for (int voters = 1; voters <= 7; voters++) {
-            List<MemberId> members = MembershipTest.members(1, voters);
+            List<MemberId> members = IntStream.rangeClosed(1, voters)
+                    .mapToObj(node -> new MemberId(new NodeId(node), new Incarnation(node)))
+                    .toList();
             for (int phase1 = 1; phase1 <= 8; phase1++) {
                 for (int phase2 = 1; phase2 <= 8; phase2++) {
                     QuorumSystem sizes = new FlexibleSizes(phase1, phase2);

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.hostlog.HostLogOptions;
-import io.paxos.journal.JournalException;
-import io.paxos.journal.JournalOptions;
+import io.paxos.internal.hostlog.HostLogOptions;
+import io.paxos.internal.journal.JournalException;
+import io.paxos.internal.journal.JournalOptions;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Incarnation;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;

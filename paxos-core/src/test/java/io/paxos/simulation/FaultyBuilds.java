@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.GroupName;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.failure.SkipRequest;
 import io.paxos.internal.node.driver.failure.SkipRequest.Scope;
@@ -13,11 +16,8 @@ import io.paxos.internal.simulation.world.FaultyCall;
 import io.paxos.internal.simulation.world.FaultyCall.End;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.Upgrades;
-import io.paxos.message.Skip;
 import io.paxos.model.Entry;
-import io.paxos.model.GroupName;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.simulation.property.AppliesInOrder;

@@ -20,6 +20,9 @@ import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.internal.host.placement.Plan;
 import io.paxos.internal.host.placement.PlannedHost;
 import io.paxos.internal.host.placement.Report;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.SurvivingLog;
+import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.protocol.ReplicaStatus;
@@ -29,9 +32,6 @@ import io.paxos.internal.simulation.host.SimulatedHostStorage;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SimulatedDisk;
-import io.paxos.journal.JournalInspection;
-import io.paxos.journal.SurvivingLog;
-import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import java.io.IOException;
@@ -67,7 +67,7 @@ class HostCrashTest {
         private boolean hasCrashed;
         private final List<Integer> startedGroups = new ArrayList<>();
         private int statusReads;
-        private JournalInspection.@Nullable Owner started;
+        private InspectedJournal.@Nullable Owner started;
 
         Host(long seed, DriverStatus status) {
             this.random = new SplittableRandom(seed);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.hostlog.HostLogOptions;
+import io.paxos.internal.hostlog.HostLogOptions;
+import io.paxos.internal.journal.JournalException;
+import io.paxos.internal.journal.JournalOptions;
 import io.paxos.internal.simulation.world.SimulatedDisk;
-import io.paxos.journal.JournalException;
-import io.paxos.journal.JournalOptions;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;

@@ -6,17 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.hostlog.HostLogOptions;
-import io.paxos.journal.Journal;
-import io.paxos.journal.JournalException;
-import io.paxos.journal.JournalInspection;
-import io.paxos.journal.JournalOptions;
-import io.paxos.journal.SurvivingLog;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.Incarnation;
-import io.paxos.model.SlotRange;
-import io.paxos.storage.Crc32c;
-import io.paxos.storage.StorageIo;
+import io.paxos.internal.hostlog.HostLogOptions;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.Journal;
+import io.paxos.internal.journal.JournalException;
+import io.paxos.internal.journal.JournalOptions;
+import io.paxos.internal.journal.SurvivingLog;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.storage.Crc32c;
+import io.paxos.internal.storage.StorageIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -179,7 +179,7 @@ class HostLogScenesTest {
         Map<String, byte[]> newest = rig.logDisk.copy();
 
         restartWithLog(older);
-        assertEquals(JournalInspection.Verdict.REFUSED, verdictOf(a));
+        assertEquals(InspectedJournal.Verdict.REFUSED, verdictOf(a));
         assertTrue(new SurvivingLog(a.disk, bytes -> {}).isEndUnknown());
         assertPromiseLost(a::open);
         assertPromiseLost(() -> rig.journals.settle(b.disk));
@@ -314,14 +314,14 @@ class HostLogScenesTest {
         assertEquals(List.of(), complete.damage());
         assertFalse(complete.isOutdated());
         rig.crash(true);
-        assertEquals(JournalInspection.Verdict.SOUND, verdictOf(b));
+        assertEquals(InspectedJournal.Verdict.SOUND, verdictOf(b));
         rig.logDisk.wipe();
-        assertEquals(JournalInspection.Verdict.REFUSED, verdictOf(b));
+        assertEquals(InspectedJournal.Verdict.REFUSED, verdictOf(b));
         assertTrue(new SurvivingLog(a.disk, bytes -> {}).isEndUnknown());
     }
 
-    private static JournalInspection.Verdict verdictOf(HostLogRig.Voter voter) throws IOException {
-        return JournalInspection.of(voter.disk, () -> 0, new JournalInspection.Listener() {})
+    private static InspectedJournal.Verdict verdictOf(HostLogRig.Voter voter) throws IOException {
+        return InspectedJournal.of(voter.disk, () -> 0, new InspectedJournal.Listener() {})
                 .verdict();
     }
 

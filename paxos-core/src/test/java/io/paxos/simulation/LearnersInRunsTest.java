@@ -3,7 +3,7 @@ package io.paxos.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.message.Message;
+import io.paxos.internal.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.property.Property;
 import io.paxos.simulation.trace.TraceEvent;

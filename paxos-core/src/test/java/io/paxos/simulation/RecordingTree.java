@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
-import io.paxos.storage.DirectoryTree;
-import io.paxos.storage.StorageFile;
+import io.paxos.internal.storage.DirectoryTree;
+import io.paxos.internal.storage.StorageFile;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;

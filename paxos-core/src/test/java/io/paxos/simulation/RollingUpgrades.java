@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation;
 
+import io.paxos.internal.model.GroupName;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.Upgrades;
 import io.paxos.model.Entry;
-import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import java.nio.ByteBuffer;

@@ -4,12 +4,12 @@ package io.paxos.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.internal.simulation.world.SnapshotCounters;
-import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
 import io.paxos.simulation.property.Property;
 import io.paxos.simulation.trace.TraceEvent;
 import java.io.IOException;

@@ -4,10 +4,10 @@ package io.paxos.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.message.Message.SnapshotRequest;
-import io.paxos.model.DurableRecord;
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
 import io.paxos.simulation.property.Property;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.EnumSet;

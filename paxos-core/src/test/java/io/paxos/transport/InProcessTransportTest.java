@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import java.io.IOException;

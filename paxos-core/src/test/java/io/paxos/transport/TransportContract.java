@@ -7,17 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.Value;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -225,7 +225,7 @@ public abstract class TransportContract {
                 return a.transport.isReachable(N2);
             });
             Frame frame = accept(a, 65_536, 0);
-            long size = FrameCodec.encodedLength(frame);
+            long size = FrameFormat.encodedLength(frame);
             long before = world.framesDropped(a.transport);
             long sent = 4 * world.inFlightBytesMax() / size;
             for (long i = 0; i < sent; i++) {
@@ -562,7 +562,7 @@ public abstract class TransportContract {
 
     /** A frame of exactly that size, if that is possible. */
     private static Frame accept(Node from, int bytes, long seed) {
-        int overhead = FrameCodec.encodedLength(acceptOf(from, new byte[0]));
+        int overhead = FrameFormat.encodedLength(acceptOf(from, new byte[0]));
         byte[] value = new byte[Math.max(0, bytes - overhead)];
         new Random(seed).nextBytes(value);
         return acceptOf(from, value);

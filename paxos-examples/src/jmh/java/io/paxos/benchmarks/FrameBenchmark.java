@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.benchmarks;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
-import io.paxos.model.Proposal;
-import io.paxos.model.Value;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -43,22 +43,22 @@ public class FrameBenchmark {
         Ballot ballot = new Ballot(3, Sample.MEMBERS.get(0));
         Message accept = new Message.Accept(new Proposal(1_000_000, ballot, value));
         frame = new Frame(Sample.FOUNDING.id(), 0, Sample.MEMBERS.get(0), 1, accept);
-        int length = FrameCodec.encodedLength(frame);
+        int length = FrameFormat.encodedLength(frame);
         out = ByteBuffer.allocateDirect(length);
         encoded = ByteBuffer.allocateDirect(length);
-        FrameCodec.encode(frame, encoded);
+        FrameFormat.encode(frame, encoded);
         encoded.flip();
     }
 
     @Benchmark
     public ByteBuffer encodeFrame() {
-        FrameCodec.encode(frame, out.clear());
+        FrameFormat.encode(frame, out.clear());
         return out;
     }
 
     @Benchmark
     public Frame decodeFrame() {
-        return FrameCodec.decode(encoded.rewind());
+        return FrameFormat.decode(encoded.rewind());
     }
 
     @Benchmark

@@ -2,15 +2,15 @@
 package io.paxos.benchmarks;
 
 import io.paxos.cost.CountedStorage;
-import io.paxos.journal.JournalOptions;
-import io.paxos.journal.SegmentedJournal;
-import io.paxos.model.Ballot;
+import io.paxos.internal.journal.JournalOptions;
+import io.paxos.internal.journal.SegmentedJournal;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.ClusterId;
-import io.paxos.model.DurableRecord;
 import io.paxos.model.MemberId;
-import io.paxos.model.Proposal;
-import io.paxos.model.Value;
-import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

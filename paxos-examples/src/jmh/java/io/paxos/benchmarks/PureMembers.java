@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.benchmarks;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.protocol.Effects;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.LeaseTerms;
@@ -9,10 +13,6 @@ import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableState;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

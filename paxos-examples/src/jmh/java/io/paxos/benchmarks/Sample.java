@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.benchmarks;
 
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.model.Founding;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Value;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
-import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.benchmarks;
 
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionResult;
+import io.paxos.internal.session.SessionTable;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionResult;
-import io.paxos.session.SessionTable;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;

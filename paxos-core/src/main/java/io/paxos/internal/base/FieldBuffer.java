@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.base;
 
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.CorruptValueException;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipCodec;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.model.CorruptValueException;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipCodec;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;

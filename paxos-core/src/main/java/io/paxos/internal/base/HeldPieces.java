@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.base;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.PieceMemory;
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
-import io.paxos.model.PieceMemory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

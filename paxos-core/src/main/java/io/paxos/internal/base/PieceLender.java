@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.base;
 
-import io.paxos.model.PieceMemory;
+import io.paxos.internal.model.PieceMemory;
 import java.util.function.IntFunction;
 
 /**

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade;
 
+import io.paxos.internal.journal.JournalDamage;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.ServiceState;
 import io.paxos.internal.node.runtime.report.StallReport;
-import io.paxos.journal.JournalDamage;
 import io.paxos.model.NodeId;
-import io.paxos.model.SlotRange;
 import java.util.List;
 import java.util.Set;
 

@@ -2,12 +2,12 @@
 package io.paxos.internal.facade;
 
 import io.paxos.NodeStartException;
-import io.paxos.journal.JournalException;
-import io.paxos.snapshot.SnapshotException;
-import io.paxos.storage.DirectoryLockedException;
-import io.paxos.storage.FileInUseException;
-import io.paxos.storage.ResourceShortageException;
-import io.paxos.storage.UnusableStateException;
+import io.paxos.internal.journal.JournalException;
+import io.paxos.internal.snapshot.SnapshotException;
+import io.paxos.internal.storage.DirectoryLockedException;
+import io.paxos.internal.storage.FileInUseException;
+import io.paxos.internal.storage.ResourceShortageException;
+import io.paxos.internal.storage.UnusableStateException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.group;
 
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.work.LogFileFormat;
 import io.paxos.internal.node.work.LogFiles;
-import io.paxos.model.HoldName;
-import io.paxos.storage.SmallFiles;
-import io.paxos.storage.Storage;
+import io.paxos.internal.storage.SmallFiles;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.SortedMap;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host;
 
-import io.paxos.hostlog.HostLog;
 import io.paxos.internal.base.admission.ReleaseMemory;
 import io.paxos.internal.host.agent.AbandonedHoldWarnings;
 import io.paxos.internal.host.agent.CapacitySource;
@@ -25,17 +24,18 @@ import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementCommand;
 import io.paxos.internal.host.relay.Relay;
+import io.paxos.internal.hostlog.HostLog;
+import io.paxos.internal.journal.Journal;
+import io.paxos.internal.journal.JournalException;
+import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.node.driver.failure.FailureAdvice;
 import io.paxos.internal.node.time.CommitClock;
 import io.paxos.internal.node.time.NodeTime;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.ReleaseFile;
-import io.paxos.journal.Journal;
-import io.paxos.journal.JournalException;
-import io.paxos.message.FrameCodec;
+import io.paxos.internal.storage.IoFailures;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.NodeId;
-import io.paxos.storage.IoFailures;
-import io.paxos.storage.Storage;
 import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.List;
@@ -401,7 +401,7 @@ public final class HostCore<N extends HostedNode> {
 
         @Override
         public boolean hasThisRelease(NodeId host) {
-            return host.equals(self) || (isReachable(host) && transport.frameVersion(host) >= FrameCodec.HOST_VERSION);
+            return host.equals(self) || (isReachable(host) && transport.frameVersion(host) >= FrameFormat.HOST_VERSION);
         }
 
         @Override

@@ -3,14 +3,14 @@ package io.paxos.internal.host;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.hostlog.HostLog;
 import io.paxos.internal.host.agent.HostStorage;
+import io.paxos.internal.hostlog.HostLog;
+import io.paxos.internal.journal.Journal;
+import io.paxos.internal.journal.JournalOptions;
+import io.paxos.internal.journal.SharingJournals;
+import io.paxos.internal.journal.SurvivingLog;
 import io.paxos.internal.node.work.NodeStart;
-import io.paxos.journal.Journal;
-import io.paxos.journal.JournalOptions;
-import io.paxos.journal.SharingJournals;
-import io.paxos.journal.SurvivingLog;
-import io.paxos.storage.Storage;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 

@@ -2,12 +2,12 @@
 package io.paxos.internal.host;
 
 import io.paxos.internal.base.admission.CommandRules;
+import io.paxos.internal.message.Message;
 import io.paxos.internal.node.work.NodeLoad;
 import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.node.work.SharedLimits;
 import io.paxos.internal.node.work.StateWrite;
 import io.paxos.internal.node.work.VolumeShare;
-import io.paxos.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host;
 
-import io.paxos.hostlog.HostLog;
-import io.paxos.hostlog.HostLogOptions;
 import io.paxos.internal.host.agent.HostStorage;
 import io.paxos.internal.host.agent.ReplicaDirectories;
 import io.paxos.internal.host.agent.ReplicaDirectory;
-import io.paxos.journal.SharingJournals;
-import io.paxos.storage.IoFailures;
+import io.paxos.internal.hostlog.HostLog;
+import io.paxos.internal.hostlog.HostLogOptions;
+import io.paxos.internal.journal.SharingJournals;
+import io.paxos.internal.storage.IoFailures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host;
 
-import io.paxos.hostlog.HostLog;
 import io.paxos.internal.host.agent.CapacitySource;
 import io.paxos.internal.host.agent.DormantReplicas;
 import io.paxos.internal.host.agent.HostAgent;
@@ -14,10 +13,11 @@ import io.paxos.internal.host.placement.PlacementCommand;
 import io.paxos.internal.host.relay.RelayMachine;
 import io.paxos.internal.host.relay.RelayPorts;
 import io.paxos.internal.host.relay.RelayTarget;
+import io.paxos.internal.hostlog.HostLog;
+import io.paxos.internal.journal.Journal;
 import io.paxos.internal.node.time.CommitClock;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeStart;
-import io.paxos.journal.Journal;
 import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

@@ -8,8 +8,8 @@ import io.paxos.internal.host.relay.Relay;
 import io.paxos.internal.host.relay.RelayMachine;
 import io.paxos.internal.host.relay.RelayPorts;
 import io.paxos.internal.host.relay.RelayTarget;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.util.concurrent.TimeUnit;
@@ -70,12 +70,12 @@ record HostRelayPorts<N extends HostedNode>(
 
     @Override
     public boolean canRelay(NodeId host) {
-        return transport.frameVersion(host) >= FrameCodec.HOST_VERSION;
+        return transport.frameVersion(host) >= FrameFormat.HOST_VERSION;
     }
 
     @Override
     public boolean knowsExchange2(NodeId host) {
-        return transport.frameVersion(host) >= FrameCodec.RELEASE_VERSION;
+        return transport.frameVersion(host) >= FrameFormat.RELEASE_VERSION;
     }
 
     @Override

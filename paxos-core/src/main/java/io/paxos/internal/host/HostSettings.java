@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host;
 
-import io.paxos.hostlog.HostLogOptions;
 import io.paxos.internal.host.agent.AgentSettings;
 import io.paxos.internal.host.agent.DormantReplicas.DormancySettings;
 import io.paxos.internal.host.link.BackgroundBudget;
 import io.paxos.internal.host.link.SlotWaves;
 import io.paxos.internal.host.relay.RelaySettings;
+import io.paxos.internal.hostlog.HostLogOptions;
+import io.paxos.internal.journal.JournalOptions;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.journal.JournalOptions;
 
 /**
  * The settings of a {@link HostCore}.

@@ -2,7 +2,7 @@
 package io.paxos.internal.host;
 
 import io.paxos.internal.node.work.NodeStart;
-import io.paxos.storage.FilePool;
+import io.paxos.internal.storage.FilePool;
 import java.util.concurrent.CompletableFuture;
 
 /** Pools the files of a host's logs, and closes those of idle replicas in the background. */

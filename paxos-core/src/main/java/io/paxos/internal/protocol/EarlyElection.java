@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
-import io.paxos.model.Ballot;
+import io.paxos.internal.model.Ballot;
 
 /**
  * Times the canvass of a follower whose leader's process has ended. Such a follower need not wait for a timeout.

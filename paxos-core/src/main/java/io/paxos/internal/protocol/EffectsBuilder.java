@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.protocol.Effects.Envelope;
-import io.paxos.message.Message;
-import io.paxos.model.DurableRecord;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 

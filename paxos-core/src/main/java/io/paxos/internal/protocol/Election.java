@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
+import io.paxos.internal.message.Message.Canvass;
+import io.paxos.internal.message.Message.CanvassReply;
+import io.paxos.internal.message.Message.Prepare;
+import io.paxos.internal.message.Message.ProgressRequest;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.protocol.acceptor.Acceptor;
 import io.paxos.internal.protocol.learner.Learner;
 import io.paxos.internal.protocol.proposer.Proposer;
 import io.paxos.internal.protocol.read.LeaseGrants;
-import io.paxos.message.Message.Canvass;
-import io.paxos.message.Message.CanvassReply;
-import io.paxos.message.Message.Prepare;
-import io.paxos.message.Message.ProgressRequest;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.VoterSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 

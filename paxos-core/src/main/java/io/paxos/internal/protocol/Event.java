@@ -3,14 +3,14 @@ package io.paxos.internal.protocol;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
-import io.paxos.message.Message;
-import io.paxos.model.Command;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.Slots;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
-import io.paxos.model.SlotRange;
-import io.paxos.model.Slots;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

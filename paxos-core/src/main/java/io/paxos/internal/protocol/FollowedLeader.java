@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
-import io.paxos.model.Ballot;
+import io.paxos.internal.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 

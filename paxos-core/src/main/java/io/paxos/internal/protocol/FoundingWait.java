@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
-import io.paxos.model.FoundingPlan;
+import io.paxos.internal.model.FoundingPlan;
 
 /**
  * The time for which a node with automatic joins neither adopts nor activates a founding. It lets the voters of a

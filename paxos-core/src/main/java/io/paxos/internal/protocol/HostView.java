@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
+import io.paxos.internal.message.Claim;
 import io.paxos.internal.protocol.proposer.LeaderClock;
-import io.paxos.message.Claim;
 import io.paxos.model.NodeId;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
-import io.paxos.model.Proposal;
+import io.paxos.internal.model.Proposal;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,12 +3,12 @@ package io.paxos.internal.protocol;
 
 import static io.paxos.internal.protocol.InvariantViolation.require;
 
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.protocol.acceptor.Acceptor;
 import io.paxos.internal.protocol.acceptor.OpenVotes;
 import io.paxos.internal.protocol.learner.Learner;
 import io.paxos.internal.protocol.proposer.PendingCommands;
 import io.paxos.internal.protocol.proposer.Proposer;
-import io.paxos.model.Ballot;
 
 /** Checks the invariants after every {@link Replica#step}, in production too. Each check costs a few comparisons. */
 final class Invariants {

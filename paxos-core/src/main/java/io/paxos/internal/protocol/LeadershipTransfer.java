@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
+import io.paxos.internal.message.Message.LeadershipOffer;
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.protocol.Notice.TransferFinished.Result;
 import io.paxos.internal.protocol.proposer.Proposer;
 import io.paxos.internal.protocol.read.ReadRounds;
 import io.paxos.internal.protocol.read.ReaderLeases;
-import io.paxos.message.Message.LeadershipOffer;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.SplittableRandom;

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
-import io.paxos.model.Command;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipCommands;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipCommands;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.VoterSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

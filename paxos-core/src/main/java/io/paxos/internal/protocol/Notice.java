@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
-import io.paxos.message.Message.ChangeAnswer;
-import io.paxos.message.Message.RefusalReason;
-import io.paxos.model.Ballot;
-import io.paxos.model.Command;
+import io.paxos.internal.message.Message.ChangeAnswer;
+import io.paxos.internal.message.Message.RefusalReason;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
-import io.paxos.model.SlotRange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
-import io.paxos.message.Claim;
-import io.paxos.model.Ballot;
+import io.paxos.internal.message.Claim;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.VoterSet;
 import java.util.OptionalLong;
 
 /**

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.Membership;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.NodeId;
 
 /** Messages for a node whose configuration differs from its cluster's initial membership. */

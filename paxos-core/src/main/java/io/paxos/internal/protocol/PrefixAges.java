@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
+import io.paxos.internal.message.Message.PrefixAge;
 import io.paxos.internal.protocol.learner.Learner;
-import io.paxos.message.Message.PrefixAge;
 import io.paxos.model.MemberId;
 
 /**

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
-import io.paxos.message.Message.DurableProgress;
-import io.paxos.message.Message.ProgressRequest;
+import io.paxos.internal.message.Message.DurableProgress;
+import io.paxos.internal.message.Message.ProgressRequest;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.VoterSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;

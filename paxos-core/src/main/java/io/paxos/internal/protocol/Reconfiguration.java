@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
+import io.paxos.internal.message.ChangeObstacle;
+import io.paxos.internal.message.Message.ChangeAnswer;
+import io.paxos.internal.message.Message.ChangeRequest;
+import io.paxos.internal.message.Message.DurableProgress;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipCommands;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.protocol.learner.Learner;
 import io.paxos.internal.protocol.proposer.Proposer;
-import io.paxos.message.ChangeObstacle;
-import io.paxos.message.Message.ChangeAnswer;
-import io.paxos.message.Message.ChangeRequest;
-import io.paxos.message.Message.DurableProgress;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipCommands;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
-import io.paxos.model.VoterSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

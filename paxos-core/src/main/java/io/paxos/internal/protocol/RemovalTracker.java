@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
 
 /**
  * Decides whether a replica without a vote is removed from the cluster.

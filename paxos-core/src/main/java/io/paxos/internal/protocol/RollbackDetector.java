@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
-import io.paxos.message.Message;
-import io.paxos.message.Message.Accepted;
-import io.paxos.message.Message.CanvassReply;
-import io.paxos.message.Message.DurableProgress;
-import io.paxos.message.Message.HeartbeatAck;
-import io.paxos.message.Message.Promise;
-import io.paxos.message.Message.Rejected;
-import io.paxos.message.Message.Remembered;
-import io.paxos.model.Ballot;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.Accepted;
+import io.paxos.internal.message.Message.CanvassReply;
+import io.paxos.internal.message.Message.DurableProgress;
+import io.paxos.internal.message.Message.HeartbeatAck;
+import io.paxos.internal.message.Message.Promise;
+import io.paxos.internal.message.Message.Rejected;
+import io.paxos.internal.message.Message.Remembered;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Proposal;
 import io.paxos.model.MemberId;
-import io.paxos.model.Proposal;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,18 @@
 package io.paxos.internal.protocol;
 
 import io.paxos.internal.base.admission.WitnessGate;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.Admission;
+import io.paxos.internal.message.Message.DurableProgress;
+import io.paxos.internal.message.Message.FollowAnswer;
+import io.paxos.internal.message.Message.FollowRequest;
+import io.paxos.internal.message.Message.Learned;
+import io.paxos.internal.message.Message.ProgressRequest;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.protocol.acceptor.Acceptor;
 import io.paxos.internal.protocol.acceptor.OpenVotes;
 import io.paxos.internal.protocol.learner.CatchUp;
@@ -12,19 +24,7 @@ import io.paxos.internal.protocol.proposer.Timestamps;
 import io.paxos.internal.protocol.read.LeaseGrants;
 import io.paxos.internal.protocol.read.LocalReader;
 import io.paxos.internal.protocol.read.ReaderLeases;
-import io.paxos.message.Message;
-import io.paxos.message.Message.Admission;
-import io.paxos.message.Message.DurableProgress;
-import io.paxos.message.Message.FollowAnswer;
-import io.paxos.message.Message.FollowRequest;
-import io.paxos.message.Message.Learned;
-import io.paxos.message.Message.ProgressRequest;
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
-import io.paxos.model.SlotRange;
 import java.util.SplittableRandom;
 
 /**

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
+import io.paxos.internal.message.Claim;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.protocol.proposer.Proposer;
 import io.paxos.internal.protocol.read.ReadRounds;
-import io.paxos.message.Claim;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 
 /**

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
 
-import io.paxos.message.Message.Accept;
-import io.paxos.model.DurableRecord;
+import io.paxos.internal.message.Message.Accept;
+import io.paxos.internal.model.DurableRecord;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
 
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Proposal;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.EnumSet;
 import java.util.Set;

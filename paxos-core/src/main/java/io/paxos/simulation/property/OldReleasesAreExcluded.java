@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
 
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.Command;
-import io.paxos.model.DurableRecord;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipCommands;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipCommands;
-import io.paxos.model.Proposal;
-import io.paxos.model.VoterSet;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Map;
 import java.util.Set;

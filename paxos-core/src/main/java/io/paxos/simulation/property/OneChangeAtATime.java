@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
 
-import io.paxos.model.DurableRecord;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
 
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Proposal;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.Proposal;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Objects;
 import java.util.Set;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
 
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableRecord;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Slots;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.Slots;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Map;
 import java.util.Set;

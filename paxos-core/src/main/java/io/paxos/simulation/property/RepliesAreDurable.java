@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
 
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableRecord;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Kind;
 import java.util.EnumSet;

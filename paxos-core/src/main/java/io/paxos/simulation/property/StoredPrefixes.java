@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.property;
 
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.SlotRange;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.report;
 
-import io.paxos.model.Ballot;
+import io.paxos.internal.model.Ballot;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;

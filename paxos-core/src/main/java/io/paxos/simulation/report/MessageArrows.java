@@ -5,7 +5,7 @@ import static io.paxos.internal.base.Markup.number;
 import static io.paxos.internal.base.Markup.point;
 
 import io.paxos.internal.base.Markup;
-import io.paxos.message.Message;
+import io.paxos.internal.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.report;
 
-import io.paxos.message.Message;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import java.util.List;
 import java.util.stream.Stream;
 

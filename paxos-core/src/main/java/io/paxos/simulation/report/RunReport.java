@@ -2,10 +2,10 @@
 package io.paxos.simulation.report;
 
 import io.paxos.internal.base.Markup;
+import io.paxos.internal.storage.WorkingDirectory;
 import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.SimulationResult;
 import io.paxos.simulation.property.Judges;
-import io.paxos.storage.WorkingDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

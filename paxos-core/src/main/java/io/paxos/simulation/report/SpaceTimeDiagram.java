@@ -5,7 +5,7 @@ import static io.paxos.internal.base.Markup.number;
 import static io.paxos.internal.base.Markup.point;
 
 import io.paxos.internal.base.Markup;
-import io.paxos.model.Ballot;
+import io.paxos.internal.model.Ballot;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.trace.TraceEvent;

@@ -2,8 +2,8 @@
 package io.paxos.simulation.report;
 
 import io.paxos.internal.base.Markup;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.trace;
 
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableState;
-import io.paxos.model.Proposal;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Proposal;
 
 /**
  * An order-sensitive 64-bit hash of a run. It avoids the hash codes of enums and records, which can differ between

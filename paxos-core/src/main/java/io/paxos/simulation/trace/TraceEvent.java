@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.trace;
 
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
-import io.paxos.model.FoundingPlan;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.Proposal;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import java.util.List;
 import java.util.stream.Stream;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.paxos.model.CorruptValueException;
+import io.paxos.internal.model.CorruptValueException;
 import io.paxos.model.HashSlotRange;
 import java.util.Arrays;
 import java.util.stream.Stream;

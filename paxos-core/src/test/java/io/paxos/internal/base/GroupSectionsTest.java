@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.internal.group.exchange.ExchangeLimits;
 import io.paxos.internal.group.exchange.ExchangeTables;
-import io.paxos.model.CorruptValueException;
+import io.paxos.internal.model.CorruptValueException;
 import io.paxos.model.HashSlotRange;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.SharedLimits;
 import io.paxos.internal.node.work.SoleVoter;
-import io.paxos.message.Message;
-import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host;
 
-import io.paxos.hostlog.HostLog;
-import io.paxos.hostlog.HostLogOptions;
-import io.paxos.hostlog.HostLogScan;
-import io.paxos.hostlog.LogShare;
-import io.paxos.hostlog.SegmentPiece;
 import io.paxos.internal.host.runtime.HostLogWriter;
+import io.paxos.internal.hostlog.HostLog;
+import io.paxos.internal.hostlog.HostLogOptions;
+import io.paxos.internal.hostlog.HostLogScan;
+import io.paxos.internal.hostlog.LogShare;
+import io.paxos.internal.hostlog.SegmentPiece;
+import io.paxos.internal.journal.JournalOptions;
+import io.paxos.internal.journal.MemoryStorage;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.simulation.host.SimulatedHostStorage;
-import io.paxos.journal.JournalOptions;
-import io.paxos.journal.MemoryStorage;
-import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.schedules.Schedules;
 import java.io.IOException;
@@ -73,9 +73,9 @@ public enum HostLogRaces implements Schedules.SampledRace {
 
     /** The work on files, which only the writer does, and on the pieces, which the log's lock guards. */
     public static final Map<String, List<String>> ATOMIC_METHODS = Map.of(
-            "io/paxos/hostlog/HostLogFiles",
+            "io/paxos/internal/hostlog/HostLogFiles",
             List.of("nextBatch", "append", "checkpoint", "closeFile", "close"),
-            "io/paxos/hostlog/LogShare",
+            "io/paxos/internal/hostlog/LogShare",
             List.of("add", "takeChanges", "whole"),
             "io/paxos/internal/simulation/host/SimulatedHostStorage",
             List.of("list"));

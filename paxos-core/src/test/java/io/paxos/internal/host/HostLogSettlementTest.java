@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.hostlog.HostLog;
 import io.paxos.internal.host.agent.ReplicaDirectories;
 import io.paxos.internal.host.runtime.FileHostStorage;
+import io.paxos.internal.hostlog.HostLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

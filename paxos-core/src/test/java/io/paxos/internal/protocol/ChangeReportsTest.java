@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.message.Message.DurableProgress;
-import io.paxos.model.Ballot;
+import io.paxos.internal.message.Message.DurableProgress;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.QuorumSystem;
 import java.util.List;
 import org.junit.jupiter.api.Test;

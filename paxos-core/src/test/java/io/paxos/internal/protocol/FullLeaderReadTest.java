@@ -7,9 +7,9 @@ import static io.paxos.internal.protocol.Given.C;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.message.Message;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

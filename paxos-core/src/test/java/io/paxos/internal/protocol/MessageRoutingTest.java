@@ -5,11 +5,11 @@ import static io.paxos.internal.protocol.Given.A;
 import static io.paxos.internal.protocol.Given.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.message.Message;
-import io.paxos.message.MessageTable;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageTable;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

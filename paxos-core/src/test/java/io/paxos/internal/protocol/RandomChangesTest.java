@@ -4,9 +4,9 @@ package io.paxos.internal.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.build.Effort;
-import io.paxos.model.DurableRecord;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.QuorumSystem;
 import java.util.List;
 import java.util.SplittableRandom;

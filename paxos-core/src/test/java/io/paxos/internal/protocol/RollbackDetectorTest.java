@@ -17,15 +17,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message.Accepted;
+import io.paxos.internal.message.Message.HeartbeatAck;
+import io.paxos.internal.message.Message.Prepare;
+import io.paxos.internal.message.Message.Promise;
+import io.paxos.internal.message.Message.Remembered;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.protocol.Event.PeerStarted;
-import io.paxos.message.Message.Accepted;
-import io.paxos.message.Message.HeartbeatAck;
-import io.paxos.message.Message.Prepare;
-import io.paxos.message.Message.Promise;
-import io.paxos.message.Message.Remembered;
-import io.paxos.model.Ballot;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.Accept;
+import io.paxos.internal.message.Message.Accepted;
+import io.paxos.internal.message.Message.Canvass;
+import io.paxos.internal.message.Message.CanvassReply;
+import io.paxos.internal.message.Message.Prepare;
+import io.paxos.internal.message.Message.Promise;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.protocol.Effects.Envelope;
 import io.paxos.internal.protocol.Event.CommandsSubmitted;
 import io.paxos.internal.protocol.Event.MessageArrived;
 import io.paxos.internal.protocol.Event.TimeIsNow;
-import io.paxos.message.Message;
-import io.paxos.message.Message.Accept;
-import io.paxos.message.Message.Accepted;
-import io.paxos.message.Message.Canvass;
-import io.paxos.message.Message.CanvassReply;
-import io.paxos.message.Message.Prepare;
-import io.paxos.message.Message.Promise;
-import io.paxos.model.Ballot;
-import io.paxos.model.Command;
-import io.paxos.model.DurableState;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public final class Stepper {
     }
 
     private Stepper(DurableState state, ProtocolLimits limits, LeaseTerms terms) {
-        io.paxos.model.Founding founding = state.founding();
+        io.paxos.internal.model.Founding founding = state.founding();
         if (founding == null) {
             throw new IllegalArgumentException("no founding remembered");
         }
@@ -67,7 +67,7 @@ public final class Stepper {
 
     public static Stepper of(Given.Memory memory, ProtocolLimits limits) {
         DurableState state = memory.state();
-        io.paxos.model.Founding founding = state.founding();
+        io.paxos.internal.model.Founding founding = state.founding();
         if (founding == null) {
             throw new IllegalArgumentException("no founding remembered");
         }

@@ -3,11 +3,11 @@ package io.paxos.internal.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.protocol.Effects.Envelope;
-import io.paxos.message.Message;
-import io.paxos.model.DurableRecord;
 import io.paxos.model.MemberId;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 

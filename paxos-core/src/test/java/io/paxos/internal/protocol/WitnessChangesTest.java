@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.paxos.message.ChangeObstacle;
-import io.paxos.message.Message.Canvass;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.message.ChangeObstacle;
+import io.paxos.internal.message.Message.Canvass;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import java.util.List;

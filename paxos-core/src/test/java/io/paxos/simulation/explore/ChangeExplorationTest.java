@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.message.Message;
+import io.paxos.internal.message.Message;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

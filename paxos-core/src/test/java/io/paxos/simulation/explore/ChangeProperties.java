@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.message.Message.Accept;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipCommands;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.protocol.Effects;
 import io.paxos.internal.protocol.Effects.Envelope;
 import io.paxos.internal.protocol.ReplicaStatus;
-import io.paxos.message.Message.Accept;
-import io.paxos.model.Ballot;
-import io.paxos.model.Command;
-import io.paxos.model.DurableRecord;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipCommands;
-import io.paxos.model.Proposal;
-import io.paxos.model.Value;
 import io.paxos.simulation.explore.ReplicaFact.Learnt;
 import io.paxos.simulation.explore.ReplicaFact.Prepared;
 import io.paxos.simulation.explore.ReplicaFact.Proposed;

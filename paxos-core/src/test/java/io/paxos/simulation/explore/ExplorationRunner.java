@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
-import io.paxos.message.Message;
-import io.paxos.model.Membership;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.QuorumSystem;
 import java.util.List;
 import java.util.function.Function;

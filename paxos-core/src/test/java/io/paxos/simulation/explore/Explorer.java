@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
-import io.paxos.model.MembershipHistory;
+import io.paxos.internal.model.MembershipHistory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

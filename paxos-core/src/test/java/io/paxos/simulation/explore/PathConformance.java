@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
-import io.paxos.model.MembershipHistory;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.simulation.proof.Conformance;
 import io.paxos.simulation.proof.ModelViolation;
 import java.util.ArrayDeque;

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.protocol.Effects;
 import io.paxos.internal.protocol.Effects.Envelope;
 import io.paxos.internal.protocol.Event;
@@ -10,14 +16,8 @@ import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message;
-import io.paxos.model.Command;
-import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
 import java.util.ArrayDeque;

@@ -4,9 +4,9 @@ package io.paxos.simulation.explore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.Value;
 import io.paxos.internal.simulation.synod.SynodMessage;
 import io.paxos.model.QuorumSystem;
-import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

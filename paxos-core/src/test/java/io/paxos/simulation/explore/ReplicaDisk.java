@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.Proposal;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

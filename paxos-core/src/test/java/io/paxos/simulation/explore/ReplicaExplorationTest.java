@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.Membership;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.QuorumSystem;
 import java.util.List;
 import java.util.stream.Stream;

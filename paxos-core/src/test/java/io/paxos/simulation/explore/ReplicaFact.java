@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
-import io.paxos.model.Ballot;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
 import io.paxos.model.MemberId;
-import io.paxos.model.Proposal;
-import io.paxos.model.Value;
 
 /** A fact that an outside observer of the replicated log records permanently. */
 sealed interface ReplicaFact {

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.Accept;
+import io.paxos.internal.message.Message.Accepted;
+import io.paxos.internal.message.Message.Prepare;
+import io.paxos.internal.message.Message.Promise;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.protocol.Effects.Envelope;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
-import io.paxos.message.Message;
-import io.paxos.message.Message.Accept;
-import io.paxos.message.Message.Accepted;
-import io.paxos.message.Message.Prepare;
-import io.paxos.message.Message.Promise;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
-import io.paxos.model.Proposal;
 import java.util.Arrays;
 import java.util.List;
 

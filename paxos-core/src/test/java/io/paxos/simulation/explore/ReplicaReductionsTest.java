@@ -4,8 +4,8 @@ package io.paxos.simulation.explore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.message.Message;
-import io.paxos.model.Membership;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.QuorumSystem;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.simulation.synod.Effects;
 import io.paxos.internal.simulation.synod.Effects.Envelope;
 import io.paxos.internal.simulation.synod.Learner;
@@ -17,9 +19,7 @@ import io.paxos.internal.simulation.synod.SynodMessage.Prepare;
 import io.paxos.internal.simulation.synod.SynodMessage.Promise;
 import io.paxos.internal.simulation.synod.SynodMessage.Rejected;
 import io.paxos.internal.simulation.synod.Vote;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
-import io.paxos.model.Value;
 import io.paxos.simulation.explore.Move.Sent;
 import io.paxos.simulation.explore.SynodNode.Unforced;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.simulation.synod.Acceptor;
 import io.paxos.internal.simulation.synod.Effects;
 import io.paxos.internal.simulation.synod.Effects.Envelope;
@@ -16,11 +20,7 @@ import io.paxos.internal.simulation.synod.SynodMessage.Accepted;
 import io.paxos.internal.simulation.synod.SynodMessage.Prepare;
 import io.paxos.internal.simulation.synod.SynodMessage.Promise;
 import io.paxos.internal.simulation.synod.Vote;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.Value;
-import io.paxos.model.VoterSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.simulation.synod.Effects.Envelope;
 import io.paxos.internal.simulation.synod.Member;
 import io.paxos.internal.simulation.synod.Memory;
-import io.paxos.model.Ballot;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.simulation.synod.Proposer.Phase;
 import io.paxos.internal.simulation.synod.Vote;
-import io.paxos.model.Ballot;
-import io.paxos.model.Membership;
-import io.paxos.model.Value;
-import io.paxos.model.VoterSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.simulation.synod.Effects.Envelope;
 import io.paxos.internal.simulation.synod.Learner;
 import io.paxos.internal.simulation.synod.Member;
 import io.paxos.internal.simulation.synod.Proposer;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.VoterSet;
 import io.paxos.simulation.explore.SynodNode.Unforced;
 import java.util.ArrayList;
 import java.util.List;

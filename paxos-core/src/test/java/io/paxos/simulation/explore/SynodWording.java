@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.model.Value;
 import io.paxos.internal.simulation.synod.SynodMessage;
 import io.paxos.internal.simulation.synod.SynodMessage.Accept;
 import io.paxos.internal.simulation.synod.SynodMessage.Accepted;
@@ -9,7 +10,6 @@ import io.paxos.internal.simulation.synod.SynodMessage.Prepare;
 import io.paxos.internal.simulation.synod.SynodMessage.Promise;
 import io.paxos.internal.simulation.synod.SynodMessage.Rejected;
 import io.paxos.internal.simulation.synod.Vote;
-import io.paxos.model.Value;
 import java.nio.charset.StandardCharsets;
 
 /** Formats messages for counterexamples. */

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.paxos.message.Message;
+import io.paxos.internal.message.Message;
 import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

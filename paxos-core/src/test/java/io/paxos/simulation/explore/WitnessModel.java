@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.CatchUpPage;
+import io.paxos.internal.message.Message.DurableProgress;
+import io.paxos.internal.message.Message.ProgressRequest;
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.node.driver.member.TrimLimits;
 import io.paxos.internal.protocol.Event;
-import io.paxos.message.Message;
-import io.paxos.message.Message.CatchUpPage;
-import io.paxos.message.Message.DurableProgress;
-import io.paxos.message.Message.ProgressRequest;
-import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 import io.paxos.simulation.explore.Move.Sent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

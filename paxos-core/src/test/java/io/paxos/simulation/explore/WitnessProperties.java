@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.explore;
 
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.Proposal;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
-import io.paxos.model.Proposal;
 import io.paxos.simulation.explore.ReplicaFact.Learnt;
 import io.paxos.simulation.explore.ReplicaProperties.Named;
 import java.util.ArrayList;

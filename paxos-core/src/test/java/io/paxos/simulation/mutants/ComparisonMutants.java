@@ -76,8 +76,8 @@ final class ComparisonMutants {
                         "comparison-awaits-old-member",
                         "an old member causes endless orders",
                         "StateComparison",
-                        ">= FrameCodec.COMPARISON_VERSION",
-                        ">= FrameCodec.VERSION",
+                        ">= FrameFormat.COMPARISON_VERSION",
+                        ">= FrameFormat.VERSION",
                         "aWitnessAndAnOldMemberAreLeftOut"),
                 mutant(
                         "comparison-saves-nothing",

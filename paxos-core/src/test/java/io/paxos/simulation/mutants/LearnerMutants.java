@@ -29,7 +29,7 @@ final class LearnerMutants {
                         .in(MEMBER, ON_PROGRESS, ON_PROGRESS + """
 
                                 if (proposer.isElected()) {
-                                    var all = new io.paxos.model.SlotRange(1, io.paxos.model.Slots.MAX);
+                                    var all = new io.paxos.internal.model.SlotRange(1, io.paxos.internal.model.Slots.MAX);
                                     proposer.onAccepted(from, new Accepted(proposer.ballot(), all, \
                                 proposer.ballot(), 0), out);
                                 }
@@ -53,8 +53,8 @@ final class LearnerMutants {
                                 """)
                         .in(FOLLOWER, "} else if (message instanceof CatchUpPage page) {", """
                                 } else if (message instanceof Message.Prepare prepare) {
-                                    var covered = new io.paxos.model.SlotRange(prepare.from(), \
-                                io.paxos.model.Slots.MAX);
+                                    var covered = new io.paxos.internal.model.SlotRange(prepare.from(), \
+                                io.paxos.internal.model.Slots.MAX);
                                     out.sendAfterWrites(from.node(), new Message.Promise(
                                             prepare.ballot(), prepare.attempt(), covered, 0, learner.knownChosen(),
                                             List.of(), List.of(), List.of()));

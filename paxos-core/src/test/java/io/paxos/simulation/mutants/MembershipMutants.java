@@ -69,8 +69,8 @@ final class MembershipMutants {
                         .caughtBy(STEPS + "supportOfAnOldVoterDoesNotCountOnceTheNewVotersGovern", SCRIPTED),
                 Mutant.of("read-confirmed-by-old-voters", "M1", "read rounds ask the founding voters")
                         .in("ReadRounds", "this.memberships = shared.memberships;", """
-                                this.memberships = new Memberships(new io.paxos.model.DurableState(
-                                        shared.memberships.self(), 1, new io.paxos.model.Founding(
+                                this.memberships = new Memberships(new io.paxos.internal.model.DurableState(
+                                        shared.memberships.self(), 1, new io.paxos.internal.model.Founding(
                                                 new io.paxos.model.FoundingId(1, 1), shared.memberships.forSlot(1)),
                                         true, Ballot.NONE, 0, 0, 0, 0, List.of(), List.of(), List.of()));""")
                         .caughtBy(SCENARIOS + "onlyTheNewVotersConfirmReads", SCRIPTED),

@@ -63,7 +63,7 @@ final class ProposerMutants {
                                 var before = openSlot.votes;
                                 openSlot.votes = scope.membership().add(before, from);
                                 if (openSlot.votes.equals(before)) {
-                                    openSlot.votes = new io.paxos.model.VoterSet(before.bits() | before.bits() + 1);
+                                    openSlot.votes = new io.paxos.internal.model.VoterSet(before.bits() | before.bits() + 1);
                                 }
                                 """),
                 Mutant.of("pages-mixed", "P2", "a proposer uses one member's page position for all members")

@@ -61,7 +61,7 @@ final class ReleaseMutants {
                                         TABLES_TEST + "theChildOfASplitInheritsTheRelease",
                                         "the child soon follows the other groups of its host"),
                         Mutant.of("rise-with-old-library", "C9", "the rise stops a member of version 0.4.0")
-                                .in(AGREEMENT, "< FrameCodec.RELEASE_VERSION", "< FrameCodec.HOST_VERSION")
+                                .in(AGREEMENT, "< FrameFormat.RELEASE_VERSION", "< FrameFormat.HOST_VERSION")
                                 .caughtBy(
                                         AGREEMENT_TEST + "aMemberWithAnOlderLibraryPreventsTheRiseAndTheNewCommands",
                                         "runs with upgrades have one version of the library"),

@@ -186,7 +186,7 @@ final class SnapshotMutants {
                         .in(
                                 "SnapshotFiles",
                                 "founding.id(), inForce, slot",
-                                "founding.id(), new io.paxos.model.Membership(1,"
+                                "founding.id(), new io.paxos.internal.model.Membership(1,"
                                         + " founding.membership().voters().subList(0, 1), List.of(), new"
                                         + " io.paxos.model.QuorumSystem.Majority(), 8), slot")
                         .caughtBy(

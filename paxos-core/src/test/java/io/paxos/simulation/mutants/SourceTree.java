@@ -26,7 +26,7 @@ final class SourceTree {
     }
 
     /**
-     * Returns a path such as {@code io/paxos/model/Ballot.java}.
+     * Returns a path such as {@code io/paxos/internal/model/Ballot.java}.
      *
      * @param name a simple name. If two classes have it, prefix the folder, as in {@code synod/Acceptor}
      */

@@ -15,7 +15,7 @@ final class SwitchMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("switch-beside-old-member", "V12", "a log switches although a member runs an old version")
-                        .in("FormatSwitch", ">= FrameCodec.NEW_FORMATS_VERSION", ">= FrameCodec.SETTINGS_VERSION")
+                        .in("FormatSwitch", ">= FrameFormat.NEW_FORMATS_VERSION", ">= FrameFormat.SETTINGS_VERSION")
                         .caughtBy(LEADER + "anOldConnectionHoldsTheSwitchBackDespiteAnEarlierReport", SCRIPTED),
                 Mutant.of("switch-trusts-transport", "V12", "a log switches without a member's own report")
                         .in("FormatSwitch", " && !settings.mayBeOlder(node)", "")

@@ -113,7 +113,7 @@ final class WitnessMutants {
                         .in(
                                 "WitnessLog",
                                 "Stream.ofNullable(history.previous())",
-                                "Stream.<io.paxos.model.Membership>empty()")
+                                "Stream.<io.paxos.internal.model.Membership>empty()")
                         .caughtBy(
                                 DRIVERS + "aWitnessThatIsBeingRemovedStillHoldsTheLog",
                                 "it needs the loss of a full voter during the change"),

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.proof;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipCommands;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.protocol.Effects;
 import io.paxos.internal.protocol.Event;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.Command;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipCommands;
-import io.paxos.model.MembershipHistory;
-import io.paxos.model.Proposal;
 import io.paxos.simulation.proof.Interpretation.Disk;
 import io.paxos.simulation.proof.Interpretation.Epoch;
 import io.paxos.simulation.proof.Interpretation.Page;

@@ -6,13 +6,13 @@ import static io.paxos.internal.protocol.Given.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Given;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.MembershipHistory;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the actions of a {@link Specification} on Java objects, and checks their guards.
  *
- * <p>A symbol takes one argument at a time. Each stage is a {@link HashMap}, a {@link Collection} or a {@link Function}.
- * An absent entry has the initial value. A guard with capital variables must begin with {@code f(.., X) ->} or
- * {@code f(.., X) != initial ->}, so that it can fail only for the entries of {@code f}.
+ * <p>A symbol takes one argument at a time. Each stage is a {@link HashMap}, a {@link Collection} or a
+ * {@link Function}. An absent entry has the initial value. A guard with capital variables must begin with {@code f(..,
+ * X) ->} or {@code f(.., X) != initial ->}, so that it can fail only for the entries of {@code f}.
  */
 @SuppressWarnings("unchecked") // Z3 checks the sorts of the same terms
 final class FiniteState {

@@ -2,11 +2,11 @@
 package io.paxos.simulation.proof;
 
 import io.paxos.build.Effort;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.EffectExecutor.StepObserver;
 import io.paxos.internal.protocol.Effects;
 import io.paxos.internal.protocol.Event;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.Simulation;
 import io.paxos.simulation.property.Property;

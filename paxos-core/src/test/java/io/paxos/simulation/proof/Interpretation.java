@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.proof;
 
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableState;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
-import io.paxos.model.Value;
-import io.paxos.model.VoterSet;
 import java.util.AbstractCollection;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.proof;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;

@@ -5,7 +5,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A formula or a value: an operator, symbol or variable with its operands. {@code exists} has a variable and a body. */
+/**
+ * A formula or a value: an operator, symbol or variable with its operands. {@code exists} has a variable and a body.
+ */
 record Term(String head, List<Term> operands) {
 
     static final Term TRUE = of("true");

@@ -4,9 +4,9 @@ package io.paxos.simulation.property;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;

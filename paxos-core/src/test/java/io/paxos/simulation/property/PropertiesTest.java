@@ -5,18 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
-import io.paxos.model.Value;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -243,7 +243,7 @@ class PropertiesTest {
         rejectsTheLast(new Bounds(), BEGAN, fits, new TraceEvent.Measured(5, A.node(), 0, 0, 0, 2_001, 0, 0));
         rejectsTheLast(new Bounds(), BEGAN, fits, new TraceEvent.Measured(5, A.node(), 0, 0, 0, 0, 3_001, 0));
         rejectsTheLast(new Bounds(), BEGAN, fits, new TraceEvent.Measured(5, A.node(), 0, 0, 0, 0, 0, 601));
-        var message = new io.paxos.message.Message.Canvass(1, 0);
+        var message = new io.paxos.internal.message.Message.Canvass(1, 0);
         rejectsTheLast(
                 new Bounds(),
                 BEGAN,
@@ -343,7 +343,12 @@ class PropertiesTest {
                 start,
                 trimmed,
                 new TraceEvent.MessageSent(
-                        5, 1, A.node(), B.node(), new io.paxos.message.Message.Accept(new Proposal(7, ONE, V)), 100));
+                        5,
+                        1,
+                        A.node(),
+                        B.node(),
+                        new io.paxos.internal.message.Message.Accept(new Proposal(7, ONE, V)),
+                        100));
         // A new incarnation of the node does not inherit the floor.
         passes(new NothingBelowTheFloor(), start, trimmed, started(member(1, 9), 1, ONE, 0), applied(A, 1, V));
         // Nor does an older copy of its directory.

@@ -3,7 +3,7 @@ package io.paxos.simulation.report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.message.Message;
+import io.paxos.internal.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Answer;

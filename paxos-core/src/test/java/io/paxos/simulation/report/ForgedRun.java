@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.report;
 
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
-import io.paxos.model.Value;
 import io.paxos.simulation.SimulationMetrics;
 import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.SimulationResult;

@@ -4,7 +4,7 @@ package io.paxos.examples.backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
 import io.paxos.internal.node.backup.BackupObserver;
-import io.paxos.storage.FileInUseException;
+import io.paxos.internal.storage.FileInUseException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;

@@ -4,7 +4,7 @@ package io.paxos.examples.backup;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.examples.kv.resp.Decimal;
-import io.paxos.journal.JournalInspection;
+import io.paxos.internal.journal.InspectedJournal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -82,8 +82,8 @@ record FreshSnapshot(SnapshotServerPort server, BackupConsole console) {
     void requireOwner(Path directory) throws IOException {
         Map<String, String> info = server.info();
         String node = field(info, "node") + " of cluster " + field(info, "cluster");
-        JournalInspection journal = JournalInspection.of(directory);
-        JournalInspection.Owner owner = journal.owner();
+        InspectedJournal journal = InspectedJournal.of(directory);
+        InspectedJournal.Owner owner = journal.owner();
         if (owner == null
                 || !journal.isRunning()
                 || !node.equals(owner.member().node() + " of cluster " + owner.cluster())) {

@@ -6,7 +6,7 @@ import io.paxos.BackupInfo;
 import io.paxos.BackupOption;
 import io.paxos.internal.host.backup.HostBackupWriter;
 import io.paxos.internal.host.runtime.HostFiles;
-import io.paxos.journal.JournalInspection;
+import io.paxos.internal.journal.InspectedJournal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,8 +64,8 @@ record HostBackup(HostFiles host, @Nullable GroupSnapshots server, boolean allow
     }
 
     private static boolean isWitness(Path replica) throws IOException {
-        JournalInspection.Owner owner =
-                Files.exists(replica) ? JournalInspection.of(replica).owner() : null;
+        InspectedJournal.Owner owner =
+                Files.exists(replica) ? InspectedJournal.of(replica).owner() : null;
         return owner != null && owner.member().isWitness();
     }
 }

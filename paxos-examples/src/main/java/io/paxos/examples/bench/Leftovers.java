@@ -3,7 +3,7 @@ package io.paxos.examples.bench;
 
 import static io.paxos.internal.base.Checks.checkState;
 
-import io.paxos.storage.FileTree;
+import io.paxos.internal.storage.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@
 package io.paxos.examples.bench;
 
 import io.paxos.examples.kv.ParallelTasks;
-import io.paxos.storage.DirectFile;
+import io.paxos.internal.storage.DirectFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

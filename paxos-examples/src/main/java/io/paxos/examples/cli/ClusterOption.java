@@ -3,7 +3,7 @@ package io.paxos.examples.cli;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
-import io.paxos.model.Membership;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.AddressList;

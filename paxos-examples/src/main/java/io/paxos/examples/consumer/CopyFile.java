@@ -10,11 +10,11 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.paxos.examples.login.SecretText;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.storage.PortableFiles;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.PortableFiles;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.kv.LogFamily;
 import io.paxos.examples.kv.ParallelTasks;
 import io.paxos.internal.base.ThrowingSupplier;
-import io.paxos.model.HoldName;
+import io.paxos.internal.model.HoldName;
 import io.paxos.model.Position;
 import java.io.IOException;
 import java.nio.file.Path;

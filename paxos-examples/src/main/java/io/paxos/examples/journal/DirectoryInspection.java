@@ -3,8 +3,9 @@ package io.paxos.examples.journal;
 
 import io.paxos.internal.host.backup.BackupCollection;
 import io.paxos.internal.host.runtime.HostFiles;
-import io.paxos.journal.JournalInspection;
-import io.paxos.snapshot.SnapshotInspection;
+import io.paxos.internal.inspection.DirectoryReport;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.snapshot.InspectedSnapshot;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
@@ -31,7 +32,7 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
     private static final double MEBIBYTE = 1 << 20;
 
     /** Prints the progress of a long inspection. */
-    static class Progress implements JournalInspection.Listener {
+    static class Progress implements InspectedJournal.Listener {
 
         /** Progress events per printed line. Events arrive twice a second. */
         private static final int CALLS_PER_LINE = 4;
@@ -54,7 +55,7 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
 
     /** Inspects the log. On failure, prints the reason and returns null. */
     @Nullable
-    JournalInspection readJournal(JournalInspection.Listener listener) {
+    InspectedJournal readJournal(InspectedJournal.Listener listener) {
         if (!Files.isDirectory(directory)) {
             return fail(
                     Files.exists(directory)
@@ -72,7 +73,7 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
             if (BackupCollection.isIn(directory)) {
                 return fail("holds backups; check them with 'backup verify'");
             }
-            return JournalInspection.of(directory, System::nanoTime, listener);
+            return InspectedJournal.of(directory, System::nanoTime, listener);
         } catch (AccessDeniedException denied) {
             return fail("cannot be read: permission denied for " + denied.getFile());
         } catch (IOException failure) {
@@ -80,18 +81,35 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
         }
     }
 
+    /** @param isComplete whether the journal and the requested snapshots could be inspected */
+    record PreparedReport(DirectoryReport report, boolean isComplete) {}
+
+    /**
+     * If the node is stopped and all segments are listed, this also inspects the snapshots.
+     *
+     * @param onlyFile the only segment to list, or null for all
+     */
+    PreparedReport prepareReport(InspectedJournal journal, @Nullable String onlyFile) {
+        boolean wasChecked = journal.verdict() != InspectedJournal.Verdict.RUNNING
+                && journal.verdict() != InspectedJournal.Verdict.NO_JOURNAL;
+        List<InspectedSnapshot> snapshots = wasChecked && onlyFile == null ? readSnapshots() : List.of();
+        return new PreparedReport(
+                new DirectoryReport(
+                        directory, journal, snapshots == null ? List.of() : snapshots, onlyFile, out::println),
+                wasChecked && snapshots != null);
+    }
+
     /** Inspects the snapshots. On failure, prints the reason and returns null. */
-    @Nullable
-    List<SnapshotInspection> readSnapshots() {
+    private @Nullable List<InspectedSnapshot> readSnapshots() {
         try {
-            return SnapshotInspection.of(directory);
+            return InspectedSnapshot.of(directory);
         } catch (IOException failure) {
             fail("cannot be read: " + failure);
             return null;
         }
     }
 
-    private @Nullable JournalInspection fail(String reason) {
+    private @Nullable InspectedJournal fail(String reason) {
         err.println(command + ": " + directory + " " + reason);
         return null;
     }

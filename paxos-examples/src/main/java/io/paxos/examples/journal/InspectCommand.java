@@ -4,10 +4,11 @@ package io.paxos.examples.journal;
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.Subcommand;
-import io.paxos.journal.JournalInspection;
-import io.paxos.journal.JournalInspection.Damage;
-import io.paxos.journal.JournalInspection.Line;
-import io.paxos.journal.JournalInspection.Segment;
+import io.paxos.internal.inspection.DirectoryReport;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.InspectedJournal.Damage;
+import io.paxos.internal.journal.InspectedJournal.Line;
+import io.paxos.internal.journal.InspectedJournal.Segment;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -41,17 +42,17 @@ final class InspectCommand extends Subcommand implements Callable<Integer> {
         OptionRange.requireIfSet("--segment", segment, 1, Long.MAX_VALUE);
         DirectoryInspection directoryInspection =
                 new DirectoryInspection(directory, out(), err(), spec.qualifiedName());
-        JournalInspection result = directoryInspection.readJournal(new Listing(directoryInspection));
+        InspectedJournal result = directoryInspection.readJournal(new Listing(directoryInspection));
         if (result == null) {
             return DirectoryInspection.EXIT_NO_VERDICT;
         }
         if (segment != null && result.segments().stream().map(Segment::sequence).noneMatch(segment::equals)) {
             throw new BadFlagException("--segment: there is no segment " + segment + " in " + directory);
         }
-        Report report =
-                new Report(directoryInspection, result, segment == null ? null : JournalInspection.fileOf(segment));
-        report.print();
-        return report.complete ? 0 : DirectoryInspection.EXIT_NO_VERDICT;
+        var prepared =
+                directoryInspection.prepareReport(result, segment == null ? null : InspectedJournal.fileOf(segment));
+        prepared.report().print();
+        return prepared.isComplete() ? 0 : DirectoryInspection.EXIT_NO_VERDICT;
     }
 
     /** Prints records as they are read, so that memory use stays constant. */
@@ -86,12 +87,13 @@ final class InspectCommand extends Subcommand implements Callable<Integer> {
             if (isWanted(damage.place().file())) {
                 printFileHeading(damage.place().file());
                 inspection.print(
-                        "  %12d  %s: %s", damage.place().offset(), damage.label(), Report.describeDamage(damage));
+                        "  %12d  %s: %s",
+                        damage.place().offset(), damage.label(), DirectoryReport.describeDamage(damage));
             }
         }
 
         private boolean isWanted(String fileName) {
-            return records && (segment == null || fileName.equals(JournalInspection.fileOf(segment)));
+            return records && (segment == null || fileName.equals(InspectedJournal.fileOf(segment)));
         }
 
         private void printFileHeading(String fileName) {

@@ -3,7 +3,7 @@ package io.paxos.examples.journal;
 
 import io.paxos.PaxosHost;
 import io.paxos.examples.cli.Subcommand;
-import io.paxos.storage.IoFailures;
+import io.paxos.internal.storage.IoFailures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -3,7 +3,8 @@ package io.paxos.examples.journal;
 
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.internal.host.runtime.HostFiles;
-import io.paxos.journal.JournalInspection;
+import io.paxos.internal.inspection.DirectoryReport;
+import io.paxos.internal.journal.InspectedJournal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -55,13 +56,14 @@ final class VerifyCommand extends Subcommand implements Callable<Integer> {
 
     private int verify(Path log) {
         DirectoryInspection inspection = new DirectoryInspection(log, out(), err(), spec.qualifiedName());
-        JournalInspection result = inspection.readJournal(new DirectoryInspection.Progress(inspection));
+        InspectedJournal result = inspection.readJournal(new DirectoryInspection.Progress(inspection));
         if (result == null) {
             return DirectoryInspection.EXIT_NO_VERDICT;
         }
-        Report report = new Report(inspection, result, null);
+        var prepared = inspection.prepareReport(result, null);
+        DirectoryReport report = prepared.report();
         report.printDamage();
-        if (result.verdict() == JournalInspection.Verdict.SOUND && !report.complete) {
+        if (result.verdict() == InspectedJournal.Verdict.SOUND && !prepared.isComplete()) {
             return DirectoryInspection.EXIT_NO_VERDICT;
         }
         report.printVerdict();

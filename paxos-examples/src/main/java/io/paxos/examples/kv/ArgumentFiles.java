@@ -3,7 +3,7 @@ package io.paxos.examples.kv;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
-import io.paxos.storage.IoFailures;
+import io.paxos.internal.storage.IoFailures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

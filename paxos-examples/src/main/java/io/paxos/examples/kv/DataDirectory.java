@@ -2,11 +2,11 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.kv.Main.OperatorException;
-import io.paxos.journal.JournalException;
-import io.paxos.journal.SegmentedJournal;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.ForeignFiles;
-import io.paxos.storage.PathCheck;
+import io.paxos.internal.journal.JournalException;
+import io.paxos.internal.journal.SegmentedJournal;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.storage.ForeignFiles;
+import io.paxos.internal.storage.PathCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.paxos.examples.login;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
-import io.paxos.session.SessionUser;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.transport.netty.internal.tls.CaTrust;
 import io.paxos.transport.netty.internal.tls.PemFile;
 import java.io.IOException;

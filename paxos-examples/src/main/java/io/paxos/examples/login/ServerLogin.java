@@ -4,7 +4,7 @@ package io.paxos.examples.login;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.examples.kv.resp.FixedErrors;
-import io.paxos.session.SessionUser;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.paxos.examples.login;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
-import io.paxos.session.SessionUser;
+import io.paxos.internal.session.SessionUser;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;

@@ -9,7 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.Subcommand;
-import io.paxos.storage.PortableFiles;
+import io.paxos.internal.storage.PortableFiles;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
+import io.paxos.internal.storage.PathCheck;
 import io.paxos.simulation.ComparisonResult;
 import io.paxos.simulation.Conflicts;
 import io.paxos.simulation.PaxosVariant;
 import io.paxos.simulation.ProtocolComparison;
 import io.paxos.simulation.report.ComparisonReport;
-import io.paxos.storage.PathCheck;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
+import io.paxos.internal.storage.PathCheck;
 import io.paxos.simulation.Simulation;
 import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.SimulationResult;
 import io.paxos.simulation.report.Recording;
 import io.paxos.simulation.report.RunReport;
-import io.paxos.storage.PathCheck;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;

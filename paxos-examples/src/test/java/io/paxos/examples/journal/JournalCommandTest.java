@@ -6,28 +6,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.CapturedText;
 import io.paxos.examples.kv.CommandSetup;
-import io.paxos.journal.JournalInspection;
-import io.paxos.journal.JournalOptions;
-import io.paxos.journal.SegmentedJournal;
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.JournalOptions;
+import io.paxos.internal.journal.SegmentedJournal;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.snapshot.SnapshotMeta;
+import io.paxos.internal.snapshot.SnapshotStore;
+import io.paxos.internal.snapshot.SnapshotWriter;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Command;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
-import io.paxos.model.Value;
-import io.paxos.snapshot.SnapshotMeta;
-import io.paxos.snapshot.SnapshotStore;
-import io.paxos.snapshot.SnapshotWriter;
-import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -92,7 +92,7 @@ class JournalCommandTest {
     }
 
     private Path segment(long sequence) {
-        return node.resolve(JournalInspection.fileOf(sequence));
+        return node.resolve(InspectedJournal.fileOf(sequence));
     }
 
     private static void flip(Path file, int at) throws IOException {

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.PaxosNode;
 import io.paxos.examples.cli.ParsedOptions;
-import io.paxos.journal.JournalInspection;
+import io.paxos.internal.journal.InspectedJournal;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import java.io.ByteArrayOutputStream;
@@ -90,7 +90,7 @@ class BackupCommandsTest {
 
     @Test
     void oldClusterNameIsRefused() throws IOException {
-        ClusterId old = JournalInspection.of(home.resolve("n1")).owner().cluster();
+        ClusterId old = InspectedJournal.of(home.resolve("n1")).owner().cluster();
         run("backup --data ~/n1 --to ~/file").assertSucceeded();
         for (String source : List.of("file", "n1")) {
             restore(source, "new", old.name())
@@ -123,7 +123,7 @@ class BackupCommandsTest {
     @Test
     void nodeThatIsCutOffIsBackedUpOnlyOnRequest() throws Exception {
         int[] ports = KvCluster.freePorts(4);
-        ClusterId name = JournalInspection.of(home.resolve("n1")).owner().cluster();
+        ClusterId name = InspectedJournal.of(home.resolve("n1")).owner().cluster();
         String options = "--id n1 --data ~/n1 --timeout-millis 50 --port " + ports[0] + " --cluster-name " + name
                 + " --cluster n1=127.0.0.1:" + ports[1] + ",n2=127.0.0.1:" + ports[2] + ",n3=127.0.0.1:" + ports[3];
         KvServer survivor =

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.NodeStartException;
 import io.paxos.examples.kv.store.RocksLibrary;
-import io.paxos.storage.FileInUseException;
-import io.paxos.storage.ResourceShortageException;
-import io.paxos.storage.UnusableStateException;
+import io.paxos.internal.storage.FileInUseException;
+import io.paxos.internal.storage.ResourceShortageException;
+import io.paxos.internal.storage.UnusableStateException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.UnknownHostException;

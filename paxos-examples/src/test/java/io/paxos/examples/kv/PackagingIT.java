@@ -47,8 +47,8 @@ class PackagingIT {
                         System.out.println("result " + node.submitAndWait(new byte[] {42}, timeout)[0]);
                     }
                     var directory = java.nio.file.Path.of(arguments[0]);
-                    System.out.println(io.paxos.journal.JournalInspection.of(directory).verdict());
-                    System.out.println(io.paxos.snapshot.SnapshotInspection.of(directory));
+                    System.out.println(io.paxos.internal.journal.InspectedJournal.of(directory).verdict());
+                    System.out.println(io.paxos.internal.snapshot.InspectedSnapshot.of(directory));
                 }
             }
             """;
@@ -90,7 +90,7 @@ class PackagingIT {
         Set<String> present = new TreeSet<>();
         Set<String> needed = new TreeSet<>(Set.of(
                 "io/paxos/StateMachineContract",
-                "io/paxos/journal/JournalContract",
+                "io/paxos/internal/journal/JournalContract",
                 "io/paxos/transport/TransportContract"));
         for (String module : LIBRARY_MODULES) {
             try (ZipFile main = new ZipFile(jar(module, ""));

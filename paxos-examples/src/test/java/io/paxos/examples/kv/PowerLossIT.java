@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.PaxosHost;
 import io.paxos.build.PlantedBug;
 import io.paxos.examples.kv.cluster.HostBackend;
-import io.paxos.storage.DirectFile;
+import io.paxos.internal.storage.DirectFile;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,14 +62,14 @@ class PowerLossIT {
     @Tag("thorough")
     void unforcedJournalIsCaught() throws Exception {
         assertCaught(withoutSynchronousWrites("!path.toString().contains(\"hostlog\")"));
-        assertCaught(withoutForce("io.paxos.journal.SegmentAppender"), BUFFERED);
+        assertCaught(withoutForce("io.paxos.internal.journal.SegmentAppender"), BUFFERED);
     }
 
     @Test
     @Tag("thorough")
     void unforcedHostLogIsCaught() throws Exception {
         assertCaught(withoutSynchronousWrites("path.toString().contains(\"hostlog\")"), GROUPS);
-        assertCaught(withoutForce("io.paxos.hostlog.HostLogFiles"), GROUPS, BUFFERED);
+        assertCaught(withoutForce("io.paxos.internal.hostlog.HostLogFiles"), GROUPS, BUFFERED);
     }
 
     private static PlantedBug withoutSynchronousWrites(String condition) {

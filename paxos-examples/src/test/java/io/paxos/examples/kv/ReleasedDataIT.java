@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.cli.ParsedOptions;
-import io.paxos.journal.JournalInspection;
+import io.paxos.internal.journal.InspectedJournal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,9 +54,9 @@ class ReleasedDataIT {
     void recordsOfFormatOneKeepTheirTypes() throws IOException {
         Archives.extract(ARCHIVES.resolve("format-1.zip"), home);
         Map<String, Integer> counts = new TreeMap<>();
-        JournalInspection.of(home.resolve("n1"), () -> 0, new JournalInspection.Listener() {
+        InspectedJournal.of(home.resolve("n1"), () -> 0, new InspectedJournal.Listener() {
             @Override
-            public void record(JournalInspection.Line line) {
+            public void record(InspectedJournal.Line line) {
                 counts.merge(line.type(), 1, Integer::sum);
             }
         });

@@ -58,7 +58,7 @@ class CopyableExamplesTest {
 
                 class Example {
                     io.paxos.PaxosNode exported;
-                    io.paxos.model.Decline marked;
+                    io.paxos.internal.model.Decline marked;
                     int inlined = io.paxos.examples.cli.HelpOption.ORDER;
                 }
                 """);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty;
 
-import io.paxos.session.SessionUser;
+import io.paxos.internal.session.SessionUser;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;

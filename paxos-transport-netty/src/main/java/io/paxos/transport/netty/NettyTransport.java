@@ -10,12 +10,12 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.paxos.internal.base.PieceLender;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.MemberAddress;
+import io.paxos.internal.model.PieceMemory;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
 import io.paxos.model.Internal;
-import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
-import io.paxos.model.PieceMemory;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
 import io.paxos.transport.RestartHazard;
@@ -339,7 +339,7 @@ public final class NettyTransport implements Transport, PieceLender {
     @Override
     public int frameVersion(NodeId peer) {
         OutboundLink link = linkTo(peer);
-        return link == null ? FrameCodec.VERSION : link.frameVersion();
+        return link == null ? FrameFormat.VERSION : link.frameVersion();
     }
 
     @Override

@@ -20,12 +20,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.CopyRefusal;
@@ -101,7 +101,7 @@ class ChangingPeersTest {
         stale.list(stale.asVoter());
         leader.list(stale.asVoter(), leader.asVoter());
         exchange(stale, leader);
-        assertEquals(FrameCodec.VERSION_MAX, stale.transport.frameVersion(N2));
+        assertEquals(FrameFormat.VERSION_MAX, stale.transport.frameVersion(N2));
         assertEquals(ConnectionSecurity.TLS, stale.transport.security(N2));
 
         leader.transport.close();

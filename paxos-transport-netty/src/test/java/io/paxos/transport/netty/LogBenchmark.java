@@ -5,7 +5,7 @@ import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.PaxosClient;

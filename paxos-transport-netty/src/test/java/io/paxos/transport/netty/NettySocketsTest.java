@@ -27,9 +27,9 @@ import ch.qos.logback.core.read.ListAppender;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.internal.member.ControlCodec;
@@ -312,9 +312,9 @@ class NettySocketsTest {
 
     /** Reads one frame and returns its length. */
     private static int frameLength(DataInputStream in) throws IOException {
-        byte[] header = new byte[FrameCodec.HEADER_BYTES];
+        byte[] header = new byte[FrameFormat.HEADER_BYTES];
         in.readFully(header);
-        int length = FrameCodec.lengthOf(ByteBuffer.wrap(header), 1 << 20);
+        int length = FrameFormat.lengthOf(ByteBuffer.wrap(header), 1 << 20);
         in.skipNBytes(length - header.length);
         return length;
     }

@@ -8,7 +8,7 @@ import static io.paxos.transport.netty.internal.member.Fixtures.N3;
 import static io.paxos.transport.netty.internal.member.Fixtures.until;
 
 import io.paxos.PaxosNode;
-import io.paxos.model.Ballot;
+import io.paxos.internal.model.Ballot;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -18,7 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.build.Effort;
-import io.paxos.model.Ballot;
+import io.paxos.internal.model.Ballot;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.member.ControlFrame;
 import io.paxos.transport.netty.internal.tls.CertificateNames;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.base.admission;
 
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
 
 /**
  * One row of the table of command kinds against checks and limits. A new kind does not compile without its row.

@@ -3,7 +3,7 @@ package io.paxos.internal.base.admission;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.model.CorruptValueException;
+import io.paxos.internal.model.CorruptValueException;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -14,11 +14,11 @@ import io.paxos.internal.host.agent.ReplicaDirectories;
 import io.paxos.internal.host.agent.ReplicaDirectory;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.runtime.FileHostStorage;
-import io.paxos.journal.JournalInspection;
-import io.paxos.journal.SurvivingLog;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.SurvivingLog;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.storage.IoFailures;
 import io.paxos.model.MemberId;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -122,8 +122,8 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
                 var unused = Backup.copy(path, OutputStream.nullOutputStream(), new BackupListener() {});
                 return null;
             }
-            JournalInspection log = JournalInspection.of(path);
-            JournalInspection.Refusal refusal = log.refusal();
+            InspectedJournal log = InspectedJournal.of(path);
+            InspectedJournal.Refusal refusal = log.refusal();
             return refusal != null
                     ? refusal.message()
                     : log.damage().stream()

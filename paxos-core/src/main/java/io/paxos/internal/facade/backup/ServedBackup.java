@@ -10,7 +10,7 @@ import io.paxos.internal.host.relay.ReplicaCall;
 import io.paxos.internal.host.runtime.RelayThread;
 import io.paxos.internal.node.backup.BackupWriter;
 import io.paxos.internal.node.callback.BackgroundCall;
-import io.paxos.storage.FileStorage;
+import io.paxos.internal.storage.FileStorage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

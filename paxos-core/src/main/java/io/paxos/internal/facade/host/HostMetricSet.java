@@ -17,7 +17,7 @@ import io.paxos.internal.facade.node.ProblemMetrics;
 import io.paxos.internal.facade.node.RecentFigures;
 import io.paxos.internal.facade.node.ScopedMetric;
 import io.paxos.internal.host.placement.PlacementSettings;
-import io.paxos.model.HoldName;
+import io.paxos.internal.model.HoldName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

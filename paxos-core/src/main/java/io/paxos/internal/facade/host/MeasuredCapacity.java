@@ -7,7 +7,7 @@ import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.host.agent.CapacitySource;
 import io.paxos.internal.node.driver.DriverStatus;
-import io.paxos.storage.FileStorage;
+import io.paxos.internal.storage.FileStorage;
 import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;

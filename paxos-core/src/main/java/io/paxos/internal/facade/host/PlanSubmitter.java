@@ -12,7 +12,7 @@ import io.paxos.internal.host.placement.PlacementCodec;
 import io.paxos.internal.host.placement.PlacementPlanner;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.internal.host.placement.Plan;
-import io.paxos.message.FrameCodec;
+import io.paxos.internal.message.FrameFormat;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +63,7 @@ public record PlanSubmitter(LocalNode node, PlacementMachine machine, Predicate<
     private boolean hasThisRelease(NodeId host) {
         return host.equals(node.configuration().node())
                 || (isReachable.test(host)
-                        && node.configuration().transport().frameVersion(host) >= FrameCodec.HOST_VERSION);
+                        && node.configuration().transport().frameVersion(host) >= FrameFormat.HOST_VERSION);
     }
 
     /** Returns the hosts that run an earlier release, or cannot be asked. */

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import io.paxos.journal.SegmentedJournal;
-import io.paxos.snapshot.StoreArchive;
-import io.paxos.storage.DirectoryTree;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.FileTree;
-import io.paxos.storage.PathCheck;
+import io.paxos.internal.journal.SegmentedJournal;
+import io.paxos.internal.snapshot.StoreArchive;
+import io.paxos.internal.storage.DirectoryTree;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.storage.FileTree;
+import io.paxos.internal.storage.PathCheck;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;

@@ -2,11 +2,11 @@
 package io.paxos.internal.facade.node;
 
 import io.paxos.NodeListener;
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.node.driver.DiskStatus;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.node.runtime.report.RuntimeListener;
-import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.util.Optional;

@@ -3,11 +3,11 @@ package io.paxos.internal.facade.node;
 
 import static io.paxos.internal.protocol.PlanMismatch.JOIN_ADVICE;
 
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.protocol.PlanMismatch;
 import io.paxos.internal.protocol.StartMode;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.util.ArrayList;

@@ -5,11 +5,11 @@ import io.paxos.NodeStatus;
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.ProblemCode;
 import io.paxos.internal.facade.ServerProbes;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.member.MembersView;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import io.paxos.snapshot.StoreArchive;
+import io.paxos.internal.snapshot.StoreArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

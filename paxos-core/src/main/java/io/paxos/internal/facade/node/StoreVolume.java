@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import io.paxos.storage.DirectoryTree;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.Storage;
-import io.paxos.storage.StorageFile;
+import io.paxos.internal.storage.DirectoryTree;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.paxos.internal.facade.node;
 
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
-import io.paxos.model.GroupName;
+import io.paxos.internal.model.GroupName;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -10,7 +10,7 @@ import io.paxos.ReadTimedOutException;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.group.sender.JointReadRun;
 import io.paxos.internal.host.runtime.RelayThread;
-import io.paxos.model.CommitTimes;
+import io.paxos.internal.model.CommitTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

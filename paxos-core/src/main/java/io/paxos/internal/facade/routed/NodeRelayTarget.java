@@ -8,14 +8,14 @@ import io.paxos.internal.host.relay.AnswerLimit;
 import io.paxos.internal.host.relay.CallServer;
 import io.paxos.internal.host.relay.CheckExecutor;
 import io.paxos.internal.host.relay.RelayTarget;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.ClientSession;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.runtime.request.ClientSessions;
-import io.paxos.model.Ballot;
-import io.paxos.model.Command;
+import io.paxos.internal.session.SessionReceiver;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionReceiver;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

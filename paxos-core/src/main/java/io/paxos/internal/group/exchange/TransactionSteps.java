@@ -9,7 +9,7 @@ import io.paxos.internal.group.exchange.ExchangeCommand.Sender;
 import io.paxos.internal.group.exchange.ExchangeCommand.Step;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.internal.group.exchange.TransactionReply.Status;
-import io.paxos.model.Decline;
+import io.paxos.internal.model.Decline;
 import io.paxos.model.Position;
 import java.util.ArrayList;
 import java.util.List;

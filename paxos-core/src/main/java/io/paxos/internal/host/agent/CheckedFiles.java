@@ -3,10 +3,10 @@ package io.paxos.internal.host.agent;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
+import io.paxos.internal.storage.Crc32c;
+import io.paxos.internal.storage.SmallFiles;
+import io.paxos.internal.storage.Storage;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.storage.Crc32c;
-import io.paxos.storage.SmallFiles;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Function;

@@ -5,12 +5,12 @@ import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.message.Claim;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.driver.read.LogAccount;
-import io.paxos.message.Claim;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.Incarnation;
-import io.paxos.storage.Storage;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -6,11 +6,11 @@ import static io.paxos.internal.host.placement.PlacementFields.getBallot;
 import static io.paxos.internal.host.placement.PlacementFields.putBallot;
 
 import io.paxos.internal.base.FieldBuffer;
-import io.paxos.message.Claim;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.message.Claim;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

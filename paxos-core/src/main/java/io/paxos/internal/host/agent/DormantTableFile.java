@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.agent;
 
-import io.paxos.storage.IoFailures;
-import io.paxos.storage.Storage;
+import io.paxos.internal.storage.IoFailures;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

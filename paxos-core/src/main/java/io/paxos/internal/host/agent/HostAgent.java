@@ -8,13 +8,13 @@ import io.paxos.internal.host.placement.HostRecord;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementCommand;
 import io.paxos.internal.host.placement.Plan;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.JournalException;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.protocol.ReplicaStatus;
-import io.paxos.journal.JournalException;
-import io.paxos.journal.JournalInspection;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.NodeId;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
@@ -119,7 +119,7 @@ public final class HostAgent {
 
     private void requireRoleOfDirectories() throws IOException {
         for (LocalReplica replica : replicas.values()) {
-            JournalInspection.Owner owner =
+            InspectedJournal.Owner owner =
                     Objects.requireNonNull(replica.directory()).owner();
             if (settings.isWitness() && owner != null && !owner.member().isWitness()) {
                 throw new JournalException(

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.agent;
 
-import io.paxos.journal.JournalException;
+import io.paxos.internal.journal.JournalException;
+import io.paxos.internal.storage.Crc32c;
+import io.paxos.internal.storage.SmallFiles;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
-import io.paxos.storage.Crc32c;
-import io.paxos.storage.SmallFiles;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -10,12 +10,12 @@ import io.paxos.internal.host.placement.PlacementCommand;
 import io.paxos.internal.host.placement.ReplicaHolds;
 import io.paxos.internal.host.placement.ReplicaRecord;
 import io.paxos.internal.host.placement.Report;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.member.MembersView;
-import io.paxos.journal.JournalInspection;
-import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ final class HostReports {
         var assignment = new Report.Assignment(group.number(), self, replica.assignment());
         ReplicaDirectory directory = local.directory();
         boolean isCurrent = directory != null && directory.isListedIn(group, self);
-        JournalInspection.Owner owner = directory != null && isCurrent ? directory.owner() : null;
+        InspectedJournal.Owner owner = directory != null && isCurrent ? directory.owner() : null;
         if (group.phase() == Phase.STOPPED) {
             if (local.isAbsent()) {
                 reports.add(new Report.Kept(assignment));

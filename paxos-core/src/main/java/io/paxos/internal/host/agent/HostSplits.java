@@ -7,10 +7,10 @@ import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.ReplicaRecord;
 import io.paxos.internal.host.placement.Report;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.apply.Fork;
 import io.paxos.internal.node.driver.DriverStatus;
-import io.paxos.journal.JournalInspection;
-import io.paxos.model.Founding;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Objects;
@@ -187,7 +187,7 @@ final class HostSplits {
         if (founding == null) {
             return directory == null ? origin : null;
         }
-        JournalInspection.Owner owner = directory == null || directory.forkSlot() > 0 ? null : directory.owner();
+        InspectedJournal.Owner owner = directory == null || directory.forkSlot() > 0 ? null : directory.owner();
         return owner != null && !owner.isActivated() && founding.membership().isVoter(owner.member()) ? origin : null;
     }
 
@@ -304,7 +304,7 @@ final class HostSplits {
         var assignment = new Report.Assignment(child.group, self, replica.assignment());
         ReplicaDirectory directory = child.directory();
         boolean isCurrent = directory != null && directory.assignment() == replica.assignment();
-        JournalInspection.Owner owner = directory != null && isCurrent ? directory.owner() : null;
+        InspectedJournal.Owner owner = directory != null && isCurrent ? directory.owner() : null;
         if (directory != null && owner != null && directory.forkSlot() > 0) {
             return Objects.requireNonNull(group.lineage().origin())
                             .forkedHosts()

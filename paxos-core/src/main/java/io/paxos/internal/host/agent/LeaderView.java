@@ -3,10 +3,10 @@ package io.paxos.internal.host.agent;
 
 import io.paxos.internal.host.placement.PlannedHost;
 import io.paxos.internal.host.placement.Zones;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.member.MembersView;
 import io.paxos.internal.protocol.MemberProgress;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.util.Collections;
 import java.util.Comparator;

@@ -6,23 +6,23 @@ import static io.paxos.internal.base.Checks.checkIo;
 import io.paxos.internal.group.InheritedHolds;
 import io.paxos.internal.host.HostJournals;
 import io.paxos.internal.host.placement.Lineage;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.SegmentedJournal;
+import io.paxos.internal.journal.SurvivingLog;
+import io.paxos.internal.message.Claim;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.GroupName;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.apply.Fork;
 import io.paxos.internal.node.driver.read.LogAccount;
 import io.paxos.internal.node.work.LogFiles;
 import io.paxos.internal.node.work.NodeStart;
-import io.paxos.journal.JournalInspection;
-import io.paxos.journal.SegmentedJournal;
-import io.paxos.journal.SurvivingLog;
-import io.paxos.message.Claim;
+import io.paxos.internal.snapshot.InspectedSnapshot;
+import io.paxos.internal.storage.FileStatus;
+import io.paxos.internal.storage.ForeignFiles;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Founding;
-import io.paxos.model.GroupName;
-import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
-import io.paxos.snapshot.SnapshotInspection;
-import io.paxos.storage.FileStatus;
-import io.paxos.storage.ForeignFiles;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
@@ -119,7 +119,7 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
             if (!directory.damage().isEmpty()) {
                 storage.force(); // The failure may have come between a rename and its force.
             }
-            JournalInspection.Owner owner = journals.sharing().register(files);
+            InspectedJournal.Owner owner = journals.sharing().register(files);
             boolean isOwn = owner.member().node().equals(self)
                     && GroupName.parse(owner.cluster())
                             .filter(name -> name.cluster().equals(cluster) && name.group() == directory.group())
@@ -194,16 +194,16 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
         Storage files = storage.directory(row.directory().name());
         Claim claim = row.claim();
         try {
-            JournalInspection log = JournalInspection.of(files, () -> 0, new JournalInspection.Listener() {});
-            JournalInspection.Summary summary = log.summary();
-            return log.verdict() == JournalInspection.Verdict.SOUND
+            InspectedJournal log = InspectedJournal.of(files, () -> 0, new InspectedJournal.Listener() {});
+            InspectedJournal.Summary summary = log.summary();
+            return log.verdict() == InspectedJournal.Verdict.SOUND
                     && summary != null
                     && summary.state().self().incarnation().equals(claim.incarnation())
                     && summary.state().promised().equals(claim.ballot())
                     && summary.state().knownChosen() == claim.knownChosen()
                     && summary.highestSlot() <= claim.knownChosen()
-                    && SnapshotInspection.of(files).stream()
-                            .noneMatch(each -> each.state() == SnapshotInspection.State.DAMAGED);
+                    && InspectedSnapshot.of(files).stream()
+                            .noneMatch(each -> each.state() == InspectedSnapshot.State.DAMAGED);
         } catch (IOException unreadable) {
             return false;
         }

@@ -3,9 +3,9 @@ package io.paxos.internal.host.agent;
 
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.ReplicaRecord;
-import io.paxos.journal.JournalInspection;
-import io.paxos.model.Founding;
-import io.paxos.model.MembershipHistory;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.util.Optional;
@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 public record ReplicaDirectory(
         int group,
         long assignment,
-        JournalInspection.@Nullable Owner owner,
+        InspectedJournal.@Nullable Owner owner,
         String damage,
         long forkSlot,
         @Nullable Reservation reservation) {
     private static final Pattern NAME = Pattern.compile("([1-9]\\d{0,6})-([1-9]\\d{0,17})");
 
     /** Describes a directory without a fork. */
-    public ReplicaDirectory(int group, long assignment, JournalInspection.@Nullable Owner owner, String damage) {
+    public ReplicaDirectory(int group, long assignment, InspectedJournal.@Nullable Owner owner, String damage) {
         this(group, assignment, owner, damage, 0, null);
     }
 
@@ -91,7 +91,7 @@ public record ReplicaDirectory(
         return history == null ? 1 : history.current().version();
     }
 
-    JournalInspection.Owner requireOwner() throws IOException {
+    InspectedJournal.Owner requireOwner() throws IOException {
         if (owner == null) {
             throw new IOException(damage);
         }

@@ -4,7 +4,7 @@ package io.paxos.internal.host.agent;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.GroupRecord.Phase;
 import io.paxos.internal.host.placement.Placement;
-import io.paxos.journal.JournalInspection;
+import io.paxos.internal.journal.InspectedJournal;
 import io.paxos.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +66,7 @@ enum ReplicaStep {
      * </ul>
      */
     private static ReplicaStep stepIfUnlisted(Placement placement, ReplicaDirectory directory) {
-        JournalInspection.Owner owner = directory.owner();
+        InspectedJournal.Owner owner = directory.owner();
         if (placement.deletedGroups().contains(directory.group()) || (owner != null && owner.founding() == null)) {
             return DELETE;
         }
@@ -84,7 +84,7 @@ enum ReplicaStep {
     }
 
     private static ReplicaStep stepToRun(GroupRecord.@Nullable Log log, ReplicaDirectory directory) {
-        JournalInspection.Owner owner = directory.owner();
+        InspectedJournal.Owner owner = directory.owner();
         if (owner == null || owner.isActivated()) {
             return RUN;
         }

@@ -5,16 +5,16 @@ import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.JournalException;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.apply.Fork;
-import io.paxos.journal.JournalException;
-import io.paxos.journal.JournalInspection;
-import io.paxos.model.Founding;
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.storage.IoFailures;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import io.paxos.storage.IoFailures;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -135,7 +135,7 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
     /** @param log the group's log in the placement; null if the placement does not know it yet */
     Result start(ReplicaDirectory directory, GroupRecord.@Nullable Log log) {
         try {
-            JournalInspection.Owner owner = directory.requireOwner();
+            InspectedJournal.Owner owner = directory.requireOwner();
             Founding founding = owner.founding();
             if (founding == null) {
                 founding = Objects.requireNonNull(log).founding();

@@ -3,15 +3,15 @@ package io.paxos.internal.host.agent;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.journal.JournalInspection;
-import io.paxos.journal.SegmentedJournal;
-import io.paxos.model.Ballot;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.SegmentedJournal;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.GroupName;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.ClusterId;
-import io.paxos.model.GroupName;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -79,9 +79,9 @@ public record Reservation(int group, long assignment, int hashSlotGroups, Incarn
 
     /** Describes the reservation as the formatted directory that it stands for. */
     ReplicaDirectory toDirectory(ClusterId cluster, NodeId self) {
-        var nothing = new JournalInspection.SecondPlace(0, Ballot.NONE, 0);
+        var nothing = new InspectedJournal.SecondPlace(0, Ballot.NONE, 0);
         var member = new MemberId(self, incarnation);
-        var owner = new JournalInspection.Owner(nameIn(cluster), member, 0, null, false, false, 0, 1, nothing);
+        var owner = new InspectedJournal.Owner(nameIn(cluster), member, 0, null, false, false, 0, 1, nothing);
         return new ReplicaDirectory(group, assignment, owner, "", 0, this);
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.agent;
 
-import io.paxos.storage.Storage;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 

@@ -4,8 +4,8 @@ package io.paxos.internal.host.agent;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.ReplicaRecord;
+import io.paxos.internal.journal.JournalException;
 import io.paxos.internal.node.driver.DriverStatus;
-import io.paxos.journal.JournalException;
 import io.paxos.model.NodeId;
 import java.util.List;
 

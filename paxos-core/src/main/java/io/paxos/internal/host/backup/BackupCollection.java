@@ -2,13 +2,13 @@
 package io.paxos.internal.host.backup;
 
 import io.paxos.internal.host.placement.KeyRanges;
+import io.paxos.internal.model.GroupName;
 import io.paxos.internal.node.backup.BackupFile;
 import io.paxos.internal.node.backup.BackupObserver;
-import io.paxos.model.GroupName;
+import io.paxos.internal.snapshot.SnapshotMeta;
+import io.paxos.internal.storage.ForeignFiles;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
-import io.paxos.snapshot.SnapshotMeta;
-import io.paxos.storage.ForeignFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.host.placement.PlacementSettings;
-import io.paxos.model.CommitTimes;
-import io.paxos.storage.Crc32c;
+import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.storage.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

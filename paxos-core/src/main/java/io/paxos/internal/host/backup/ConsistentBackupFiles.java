@@ -5,9 +5,9 @@ import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.internal.node.backup.BackupFile;
 import io.paxos.internal.node.backup.BackupTarget;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.storage.PortableFiles;
 import io.paxos.model.NodeId;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.PortableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;

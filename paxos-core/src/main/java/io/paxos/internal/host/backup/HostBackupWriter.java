@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.backup;
 
+import io.paxos.internal.model.GroupName;
 import io.paxos.internal.node.backup.BackupFile;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.ClusterId;
-import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
-import io.paxos.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.link;
 
+import io.paxos.internal.message.Claim;
+import io.paxos.internal.message.Message.Beat;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Claim;
-import io.paxos.message.Message.Beat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.link;
 
+import io.paxos.internal.message.Claim;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.protocol.Backlog;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Claim;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.time.Duration;
@@ -224,7 +224,7 @@ public final class HostBeats {
         List<Addressed> due = new ArrayList<>();
         links.forEach((peer, link) -> {
             boolean isReachable = transport.isReachable(peer);
-            boolean isOld = isReachable && transport.frameVersion(peer) < FrameCodec.HOST_VERSION;
+            boolean isOld = isReachable && transport.frameVersion(peer) < FrameFormat.HOST_VERSION;
             if (backlogged.contains(peer)) {
                 link.onBacklog(millis);
             }

@@ -2,8 +2,8 @@
 package io.paxos.internal.host.link;
 
 import io.paxos.internal.base.jvm.Pass;
+import io.paxos.internal.message.Message;
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.CopyRefusal;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.link;
 
-import io.paxos.message.Claim;
+import io.paxos.internal.message.Claim;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,12 +2,12 @@
 package io.paxos.internal.host.link;
 
 import io.paxos.internal.host.link.BackgroundBudget.Rank;
+import io.paxos.internal.message.Claim;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.TickPort;
 import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.protocol.ElectionNeed;
 import io.paxos.internal.protocol.HostView;
-import io.paxos.message.Claim;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.link;
 
+import io.paxos.internal.message.Message;
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;

@@ -2,8 +2,8 @@
 package io.paxos.internal.host.link;
 
 import io.paxos.internal.base.PieceLender;
+import io.paxos.internal.model.PieceMemory;
 import io.paxos.model.NodeId;
-import io.paxos.model.PieceMemory;
 import io.paxos.transport.Transport;
 import java.time.Duration;
 import java.util.Map;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.link;
 
+import io.paxos.internal.message.Claim;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.work.CommandGate;
 import io.paxos.internal.node.work.NodeLoad;
 import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Claim;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,11 +3,11 @@ package io.paxos.internal.host.placement;
 
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.GroupRange;
-import io.paxos.model.Ballot;
-import io.paxos.model.Founding;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.Arrays;
 import java.util.Collections;

@@ -5,11 +5,11 @@ import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.GroupRange;
-import io.paxos.model.Founding;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Slots;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
-import io.paxos.model.Slots;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;

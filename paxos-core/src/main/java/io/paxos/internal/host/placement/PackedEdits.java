@@ -5,7 +5,7 @@ import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.FieldBuffer;
-import io.paxos.model.Membership;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -26,9 +26,9 @@ import static io.paxos.internal.host.placement.PlacementFields.putSettings;
 
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.FieldBuffer;
-import io.paxos.model.CorruptValueException;
+import io.paxos.internal.model.CorruptValueException;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.model.HashSlots;
-import io.paxos.model.Incarnation;
 import java.nio.BufferUnderflowException;
 import java.util.List;
 import java.util.Map;

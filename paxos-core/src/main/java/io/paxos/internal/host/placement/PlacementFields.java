@@ -4,10 +4,10 @@ package io.paxos.internal.host.placement;
 import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.internal.base.FieldBuffer;
-import io.paxos.model.Ballot;
-import io.paxos.model.Founding;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.model.HashSlotRange;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import java.util.Map;
 import java.util.SortedMap;

@@ -4,7 +4,7 @@ package io.paxos.internal.host.placement;
 import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.model.Membership;
+import io.paxos.internal.model.Membership;
 
 /**
  * The settings that the first plan fixes.

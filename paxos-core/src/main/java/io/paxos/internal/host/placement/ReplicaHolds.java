@@ -2,7 +2,7 @@
 package io.paxos.internal.host.placement;
 
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.model.HoldName;
+import io.paxos.internal.model.HoldName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

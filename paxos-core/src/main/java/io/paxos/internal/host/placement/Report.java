@@ -2,13 +2,13 @@
 package io.paxos.internal.host.placement;
 
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.model.Ballot;
-import io.paxos.model.Founding;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Slots;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Incarnation;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import io.paxos.model.Slots;
 import java.util.SortedMap;
 
 /** A fact that a host reports. It names its assignment, founding or order, and is ignored if that is outdated. */

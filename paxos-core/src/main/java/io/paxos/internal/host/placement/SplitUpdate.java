@@ -3,9 +3,9 @@ package io.paxos.internal.host.placement;
 
 import io.paxos.internal.host.placement.GroupRecord.Phase;
 import io.paxos.internal.host.placement.Lineage.Origin;
-import io.paxos.model.Founding;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.model.HashSlotRange;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.Collections;

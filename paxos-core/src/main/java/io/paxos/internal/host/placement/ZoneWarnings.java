@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.placement;
 
-import io.paxos.model.GroupName;
+import io.paxos.internal.model.GroupName;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;

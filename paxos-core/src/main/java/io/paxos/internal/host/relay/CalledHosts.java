@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.relay;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Value;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.message.Message;
 import io.paxos.model.NodeId;
-import io.paxos.model.Value;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;

@@ -2,8 +2,8 @@
 package io.paxos.internal.host.relay;
 
 import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.work.ReplicaReader.Page;
-import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import java.util.Collections;

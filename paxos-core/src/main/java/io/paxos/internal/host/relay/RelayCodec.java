@@ -16,8 +16,8 @@ import io.paxos.internal.host.relay.RelayMessage.Refused;
 import io.paxos.internal.host.relay.RelayMessage.Rejected;
 import io.paxos.internal.host.relay.RelayMessage.Results;
 import io.paxos.internal.host.relay.RelayMessage.Submit;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.session.SessionResult;
 import java.nio.ByteBuffer;
 import java.util.List;
 

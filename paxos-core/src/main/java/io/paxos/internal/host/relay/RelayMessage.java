@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.relay;
 
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.ClientSession;
-import io.paxos.model.Command;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionResult;
 import java.util.List;
 
 /**

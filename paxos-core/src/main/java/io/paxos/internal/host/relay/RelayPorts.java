@@ -2,7 +2,7 @@
 package io.paxos.internal.host.relay;
 
 import io.paxos.internal.host.placement.Placement;
-import io.paxos.message.Message;
+import io.paxos.internal.message.Message;
 import io.paxos.model.NodeId;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

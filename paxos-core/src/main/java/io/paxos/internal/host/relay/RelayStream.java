@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.relay;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Value;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.message.Message;
-import io.paxos.model.Value;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.paxos.internal.host.relay;
 
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.host.courier.CourierSource;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionReceiver;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionReceiver;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@
 package io.paxos.internal.host.relay;
 
 import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.work.ReplicaReader.Page;
-import io.paxos.model.CommitTimes;
 import io.paxos.model.Entry;
-import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import java.nio.ByteBuffer;

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.runtime;
 
-import io.paxos.hostlog.HostLog;
 import io.paxos.internal.host.agent.HostStorage;
 import io.paxos.internal.host.agent.ReplicaDirectory;
 import io.paxos.internal.host.agent.Reservation;
-import io.paxos.snapshot.StoreArchive;
-import io.paxos.storage.DirectoryTree;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.FileTree;
-import io.paxos.storage.PathCheck;
-import io.paxos.storage.Storage;
-import io.paxos.storage.Subdirectories;
+import io.paxos.internal.hostlog.HostLog;
+import io.paxos.internal.snapshot.StoreArchive;
+import io.paxos.internal.storage.DirectoryTree;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.storage.FileTree;
+import io.paxos.internal.storage.PathCheck;
+import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.Subdirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

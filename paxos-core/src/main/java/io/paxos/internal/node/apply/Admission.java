@@ -2,7 +2,7 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.base.GroupRange;
-import io.paxos.model.Decline;
+import io.paxos.internal.model.Decline;
 
 /** Why an ordinary command does not run, although it is next in its session. */
 public sealed interface Admission {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.store.StoreFlush;
-import io.paxos.message.Skip;
-import io.paxos.model.Founding;
-import io.paxos.model.Proposal;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
+import io.paxos.internal.session.SessionTable;
 import io.paxos.model.SessionId;
-import io.paxos.model.SnapshotId;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
-import io.paxos.session.SessionTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -2,11 +2,11 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.node.failure.SkipTable;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
+import io.paxos.internal.session.SessionTable;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
-import io.paxos.session.SessionTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

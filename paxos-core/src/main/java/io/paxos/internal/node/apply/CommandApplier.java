@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Decline;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoredSlot;
 import io.paxos.internal.node.failure.FailedCall;
-import io.paxos.message.Skip;
-import io.paxos.model.Command;
-import io.paxos.model.Decline;
-import io.paxos.model.Membership;
+import io.paxos.internal.session.SessionResult;
+import io.paxos.internal.session.SessionResult.Status;
+import io.paxos.internal.session.SessionTable;
 import io.paxos.model.Position;
-import io.paxos.session.SessionResult;
-import io.paxos.session.SessionResult.Status;
-import io.paxos.session.SessionTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoredSlot;
-import io.paxos.model.Command;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

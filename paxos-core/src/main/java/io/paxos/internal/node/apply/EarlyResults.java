@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
-import io.paxos.session.SessionResult;
+import io.paxos.internal.session.SessionResult;
 import java.util.List;
 
 /**

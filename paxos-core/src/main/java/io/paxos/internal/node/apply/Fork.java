@@ -2,13 +2,13 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.apply.store.StoreFork;
-import io.paxos.model.Founding;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.snapshot.SnapshotStore;
-import io.paxos.snapshot.WriteThrottle;
-import io.paxos.storage.DirectoryTree;
-import io.paxos.storage.Storage;
+import io.paxos.internal.snapshot.SnapshotSource;
+import io.paxos.internal.snapshot.SnapshotStore;
+import io.paxos.internal.snapshot.WriteThrottle;
+import io.paxos.internal.storage.DirectoryTree;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.paxos.internal.node.apply;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.model.Batch;
+import io.paxos.internal.model.Batch;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Proposal;
 import io.paxos.model.HashSlots;
-import io.paxos.model.Proposal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
-import io.paxos.model.SnapshotId;
-import io.paxos.session.SessionResult;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.session.SessionResult;
 import java.util.List;
 
 /**

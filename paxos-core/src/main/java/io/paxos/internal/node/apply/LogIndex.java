@@ -3,7 +3,7 @@ package io.paxos.internal.node.apply;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
-import io.paxos.model.Value;
+import io.paxos.internal.model.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

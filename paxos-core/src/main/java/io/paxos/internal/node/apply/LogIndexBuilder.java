@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import io.paxos.internal.model.Proposal;
 import io.paxos.model.Position;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

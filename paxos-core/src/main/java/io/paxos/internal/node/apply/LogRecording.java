@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.event.EventLog;
-import io.paxos.model.Batch;
-import io.paxos.model.Proposal;
 
 /**
  * Records what readers of the log need besides the journal: the {@link LogIndex} and the events. Both outlast a

@@ -2,7 +2,7 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.base.GroupRange;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
 import io.paxos.model.GroupMessage;
 import io.paxos.model.Position;
 import java.io.IOException;

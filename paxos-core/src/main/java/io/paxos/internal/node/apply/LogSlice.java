@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.event.EventLog;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.model.CommitTimes;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
-import io.paxos.model.Proposal;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

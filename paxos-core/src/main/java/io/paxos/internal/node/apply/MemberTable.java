@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
-import io.paxos.model.Command;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.model.CorruptValueException;
+import io.paxos.internal.model.MembershipCodec;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.MemberTable.ChosenMembership;
-import io.paxos.model.CorruptValueException;
-import io.paxos.model.MembershipCodec;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.io.DataOutput;
 import java.io.IOException;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.MembershipCommands;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoreBase;
 import io.paxos.internal.node.failure.MissedSkipException;
-import io.paxos.model.Batch;
-import io.paxos.model.MembershipCommands;
-import io.paxos.model.Proposal;
-import io.paxos.model.Value;
-import io.paxos.snapshot.OldLogFilter;
-import io.paxos.snapshot.RestoreMark;
-import io.paxos.snapshot.SnapshotReader;
+import io.paxos.internal.snapshot.OldLogFilter;
+import io.paxos.internal.snapshot.RestoreMark;
+import io.paxos.internal.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.util.function.Consumer;
 

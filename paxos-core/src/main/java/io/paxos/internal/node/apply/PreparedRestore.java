@@ -3,10 +3,10 @@ package io.paxos.internal.node.apply;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.model.SnapshotId;
-import io.paxos.snapshot.GrowingSnapshot;
-import io.paxos.snapshot.SnapshotMeta;
-import io.paxos.snapshot.SnapshotReader;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.snapshot.GrowingSnapshot;
+import io.paxos.internal.snapshot.SnapshotMeta;
+import io.paxos.internal.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

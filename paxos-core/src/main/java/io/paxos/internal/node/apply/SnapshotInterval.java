@@ -2,7 +2,7 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.model.Slots;
+import io.paxos.internal.model.Slots;
 
 /**
  * The log between the last regular snapshot and an <em>early</em> one. An early snapshot only shortens a restart. The

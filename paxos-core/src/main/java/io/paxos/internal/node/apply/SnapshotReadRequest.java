@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
-import io.paxos.model.SnapshotId;
+import io.paxos.internal.model.SnapshotId;
 
 /**
  * A request to read a snapshot piece for another member.

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.snapshot.DamagedSnapshot;
+import io.paxos.internal.snapshot.NewestSnapshot;
+import io.paxos.internal.snapshot.SnapshotException;
+import io.paxos.internal.snapshot.SnapshotStore;
 import io.paxos.model.FoundingId;
-import io.paxos.model.SnapshotId;
-import io.paxos.snapshot.DamagedSnapshot;
-import io.paxos.snapshot.NewestSnapshot;
-import io.paxos.snapshot.SnapshotException;
-import io.paxos.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
-import io.paxos.session.SessionTable;
+import io.paxos.internal.session.SessionTable;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;

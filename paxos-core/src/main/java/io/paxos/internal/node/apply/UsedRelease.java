@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.model.Proposal;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Proposal;
 
 /**
  * Finds the highest release that a replayed command needs. Older libraries have accepted such commands without a rise

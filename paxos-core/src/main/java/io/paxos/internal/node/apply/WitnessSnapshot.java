@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply;
 
-import io.paxos.message.Message.SnapshotPiece;
-import io.paxos.message.Message.SnapshotRequest;
-import io.paxos.model.Founding;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
-import io.paxos.snapshot.SnapshotCopy;
-import io.paxos.snapshot.SnapshotMeta;
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.snapshot.SnapshotCopy;
+import io.paxos.internal.snapshot.SnapshotMeta;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

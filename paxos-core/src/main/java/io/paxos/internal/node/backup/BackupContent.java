@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
-import io.paxos.journal.JournalInspection;
-import io.paxos.journal.SurvivingLog;
-import io.paxos.model.Founding;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.SurvivingLog;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.snapshot.SnapshotCopy;
+import io.paxos.internal.snapshot.SnapshotMeta;
+import io.paxos.internal.snapshot.SnapshotSource;
+import io.paxos.internal.storage.FileStatus;
+import io.paxos.internal.storage.IoFailures;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SnapshotId;
-import io.paxos.snapshot.SnapshotCopy;
-import io.paxos.snapshot.SnapshotMeta;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.storage.FileStatus;
-import io.paxos.storage.IoFailures;
-import io.paxos.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -84,7 +84,7 @@ final class BackupContent implements Closeable {
     }
 
     /** Adds the last votes of a stopped node that has always been the only voter. Its own vote is a quorum. */
-    void addVotesOfOnlyVoter(JournalInspection.Owner owner) throws IOException {
+    void addVotesOfOnlyVoter(InspectedJournal.Owner owner) throws IOException {
         Founding founding = owner.founding();
         if (log == null
                 || founding == null
@@ -154,7 +154,7 @@ final class BackupContent implements Closeable {
     }
 
     /** Returns the header of the backup. With log entries, it has the form of a restored snapshot. */
-    SnapshotMeta headerFor(JournalInspection.Owner owner, long epochMillis) throws IOException {
+    SnapshotMeta headerFor(InspectedJournal.Owner owner, long epochMillis) throws IOException {
         Founding founding = BackupWriter.requireFounding(owner, storage);
         SnapshotMeta state = snapshot == null
                 ? new SnapshotMeta(

@@ -3,14 +3,14 @@ package io.paxos.internal.node.backup;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
+import io.paxos.internal.model.GroupName;
+import io.paxos.internal.snapshot.SnapshotException;
+import io.paxos.internal.snapshot.SnapshotMeta;
+import io.paxos.internal.snapshot.SnapshotSource;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.storage.PathCheck;
+import io.paxos.internal.storage.PortableFiles;
 import io.paxos.model.ClusterId;
-import io.paxos.model.GroupName;
-import io.paxos.snapshot.SnapshotException;
-import io.paxos.snapshot.SnapshotMeta;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.PathCheck;
-import io.paxos.storage.PortableFiles;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;

@@ -3,18 +3,18 @@ package io.paxos.internal.node.backup;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.journal.JournalInspection;
-import io.paxos.journal.SurvivingLog;
-import io.paxos.model.Founding;
-import io.paxos.model.SnapshotId;
-import io.paxos.snapshot.DivergenceMarker;
-import io.paxos.snapshot.SnapshotException;
-import io.paxos.snapshot.SnapshotMeta;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.storage.ChannelFile;
-import io.paxos.storage.PortableFiles;
-import io.paxos.storage.Storage;
-import io.paxos.storage.StorageOutputStream;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.SurvivingLog;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.snapshot.DivergenceMarker;
+import io.paxos.internal.snapshot.SnapshotException;
+import io.paxos.internal.snapshot.SnapshotMeta;
+import io.paxos.internal.snapshot.SnapshotSource;
+import io.paxos.internal.storage.ChannelFile;
+import io.paxos.internal.storage.PortableFiles;
+import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
@@ -263,13 +263,13 @@ public final class BackupWriter {
         }
     }
 
-    static void requireState(JournalInspection.Owner owner, Storage directory) throws IOException {
+    static void requireState(InspectedJournal.Owner owner, Storage directory) throws IOException {
         checkIo(
                 !owner.member().isWitness(),
                 directory + " belongs to a witness, which has no state; use a full member");
     }
 
-    static Founding requireFounding(JournalInspection.Owner owner, Storage directory) throws IOException {
+    static Founding requireFounding(InspectedJournal.Owner owner, Storage directory) throws IOException {
         Founding founding = owner.founding();
         if (founding == null) {
             throw new IOException(directory + " holds no data, because its node never joined a cluster");

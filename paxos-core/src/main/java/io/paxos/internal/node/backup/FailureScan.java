@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.CorruptValueException;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipCommands;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.node.failure.SkipNote;
-import io.paxos.message.Skip;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.model.CorruptValueException;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipCommands;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

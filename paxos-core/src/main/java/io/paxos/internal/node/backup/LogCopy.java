@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
-import io.paxos.journal.SurvivingLog;
-import io.paxos.model.Ballot;
-import io.paxos.model.Proposal;
-import io.paxos.model.Value;
-import io.paxos.snapshot.LogGap;
-import io.paxos.snapshot.SnapshotCopy;
+import io.paxos.internal.journal.SurvivingLog;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.snapshot.LogGap;
+import io.paxos.internal.snapshot.SnapshotCopy;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
-import io.paxos.model.Value;
-import io.paxos.snapshot.SnapshotCopy;
-import io.paxos.storage.PortableFiles;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.snapshot.SnapshotCopy;
+import io.paxos.internal.storage.PortableFiles;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

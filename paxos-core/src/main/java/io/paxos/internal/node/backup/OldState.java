@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
+import io.paxos.internal.snapshot.SnapshotCopy;
+import io.paxos.internal.snapshot.SnapshotMeta;
+import io.paxos.internal.snapshot.SnapshotSource;
+import io.paxos.internal.snapshot.StoreArchive;
+import io.paxos.internal.storage.DirectoryTree;
 import io.paxos.model.FoundingId;
-import io.paxos.snapshot.SnapshotCopy;
-import io.paxos.snapshot.SnapshotMeta;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.snapshot.StoreArchive;
-import io.paxos.storage.DirectoryTree;
 import java.io.IOException;
 import java.util.function.LongConsumer;
 

@@ -2,15 +2,15 @@
 package io.paxos.internal.node.backup;
 
 import io.paxos.internal.base.GroupSections;
-import io.paxos.model.Batch;
-import io.paxos.model.CommitTimes;
-import io.paxos.model.Proposal;
-import io.paxos.model.Value;
-import io.paxos.snapshot.CommitTimeSection;
-import io.paxos.snapshot.LogGap;
-import io.paxos.snapshot.RestoreMark;
-import io.paxos.snapshot.SnapshotReader;
-import io.paxos.snapshot.SnapshotSource;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.snapshot.CommitTimeSection;
+import io.paxos.internal.snapshot.LogGap;
+import io.paxos.internal.snapshot.RestoreMark;
+import io.paxos.internal.snapshot.SnapshotReader;
+import io.paxos.internal.snapshot.SnapshotSource;
 import java.io.IOException;
 import java.util.function.Consumer;
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
-import io.paxos.model.Batch;
-import io.paxos.model.CommitTimes;
-import io.paxos.snapshot.RestoreMark;
-import io.paxos.snapshot.SnapshotCopy;
-import io.paxos.storage.FileStatus;
-import io.paxos.storage.Storage;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.snapshot.RestoreMark;
+import io.paxos.internal.snapshot.SnapshotCopy;
+import io.paxos.internal.storage.FileStatus;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 

@@ -4,34 +4,34 @@ package io.paxos.internal.node.backup;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.JournalException;
+import io.paxos.internal.journal.RestoreDirectory;
+import io.paxos.internal.journal.SurvivingLog;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.failure.SkipNote;
 import io.paxos.internal.node.failure.SkipPermit;
-import io.paxos.journal.JournalException;
-import io.paxos.journal.JournalInspection;
-import io.paxos.journal.RestoreDirectory;
-import io.paxos.journal.SurvivingLog;
-import io.paxos.model.Batch;
+import io.paxos.internal.snapshot.DivergenceMarker;
+import io.paxos.internal.snapshot.SnapshotCopy;
+import io.paxos.internal.snapshot.SnapshotException;
+import io.paxos.internal.snapshot.SnapshotMeta;
+import io.paxos.internal.snapshot.SnapshotSource;
+import io.paxos.internal.snapshot.SnapshotStore;
+import io.paxos.internal.snapshot.StoreArchive;
+import io.paxos.internal.storage.DirectoryTree;
+import io.paxos.internal.storage.FileStatus;
+import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageOutputStream;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Command;
-import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
-import io.paxos.snapshot.DivergenceMarker;
-import io.paxos.snapshot.SnapshotCopy;
-import io.paxos.snapshot.SnapshotException;
-import io.paxos.snapshot.SnapshotMeta;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.snapshot.SnapshotStore;
-import io.paxos.snapshot.StoreArchive;
-import io.paxos.storage.DirectoryTree;
-import io.paxos.storage.FileStatus;
-import io.paxos.storage.Storage;
-import io.paxos.storage.StorageOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -204,7 +204,7 @@ public final class RestoreWriter {
     }
 
     private Founding foundingOf(Storage source) throws IOException {
-        JournalInspection.Owner owner;
+        InspectedJournal.Owner owner;
         try {
             owner = SurvivingLog.ownerOf(source);
         } catch (JournalException unusable) {

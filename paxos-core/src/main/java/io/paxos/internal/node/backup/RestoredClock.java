@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
-import io.paxos.model.Batch;
-import io.paxos.model.Value;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Value;
 
 /**
  * Follows agreed time through a restored log, and removes the advances that cannot be trusted.

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.failure.ApplyFailure;
 import io.paxos.internal.node.failure.FailureFile;
 import io.paxos.internal.node.failure.SkipNote;
-import io.paxos.message.Skip;
-import io.paxos.model.Proposal;
-import io.paxos.storage.IoFailures;
-import io.paxos.storage.Storage;
+import io.paxos.internal.storage.IoFailures;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,12 +3,12 @@ package io.paxos.internal.node.client;
 
 import io.paxos.internal.base.admission.RefusalCause;
 import io.paxos.internal.base.admission.RefusalTexts;
+import io.paxos.internal.model.Decline;
 import io.paxos.internal.node.client.CommandOutcome.Reason;
 import io.paxos.internal.node.client.CommandOutcome.Refused;
-import io.paxos.model.Decline;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
-import io.paxos.session.SessionTable;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
+import io.paxos.internal.session.SessionTable;
 
 /** The refusals that a remote client reports, with their texts. */
 public final class ClientRefusals {

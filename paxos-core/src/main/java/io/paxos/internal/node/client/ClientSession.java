@@ -2,12 +2,12 @@
 package io.paxos.internal.node.client;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.CommandOutcome.Reason;
 import io.paxos.internal.node.client.CommandOutcome.Refused;
-import io.paxos.model.Command;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

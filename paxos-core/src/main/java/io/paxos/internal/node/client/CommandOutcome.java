@@ -3,10 +3,10 @@ package io.paxos.internal.node.client;
 
 import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.GroupRange;
-import io.paxos.model.Decline;
+import io.paxos.internal.model.Decline;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionResult;
 import org.jspecify.annotations.Nullable;
 
 /** The outcome of a command. The API layer maps it to a public outcome or exception. */

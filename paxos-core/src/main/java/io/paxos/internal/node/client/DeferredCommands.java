@@ -48,7 +48,10 @@ final class DeferredCommands {
         lastSequences.clear();
     }
 
-    /** Records the command as the window's next one, and returns its {@link io.paxos.model.Command#predecessor}. */
+    /**
+     * Records the command as the window's next one, and returns its
+     * {@link io.paxos.internal.model.Command#predecessor}.
+     */
     long link(PendingCommand command, SequenceWindow window) {
         if (!isOffered || command.orderingKey == PendingCommand.NO_ORDERING_KEY) {
             return 0;

@@ -2,9 +2,9 @@
 package io.paxos.internal.node.client;
 
 import io.paxos.internal.base.GroupRange;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionResult;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.function.Supplier;

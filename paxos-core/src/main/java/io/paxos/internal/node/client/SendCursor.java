@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.client;
 
-import io.paxos.model.Command;
-import io.paxos.session.SessionTable;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionTable;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks which command of the {@link SequenceWindow} to send next, and limits how fast commands are resent. */

@@ -2,7 +2,7 @@
 package io.paxos.internal.node.client;
 
 import io.paxos.internal.base.admission.Objection;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which commands of one attachment may reach the log. See {@link RejectionFence}. Not thread-safe. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.client;
 
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionOpening;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionOpening;
-import io.paxos.session.SessionUser;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.message.Message;
 import io.paxos.internal.protocol.Backlog;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.List;

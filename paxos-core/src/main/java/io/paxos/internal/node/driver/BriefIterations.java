@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
-import io.paxos.message.Message;
+import io.paxos.internal.message.Message;
 
 /**
  * Decides whether an iteration is <em>brief</em>: it only advances slots, and checks no timer and no other duty. With

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.driver.read.LogReads;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.node.driver.state.StateComparison;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Message;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.read.ReadScheduler;
 import io.paxos.internal.node.time.CommitClock;
 import io.paxos.internal.node.time.ReadTime;
-import io.paxos.model.CommitTimes;
-import io.paxos.model.Proposal;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.model.DurableRecord;
 import io.paxos.internal.protocol.Event;
-import io.paxos.model.DurableRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,11 @@
 package io.paxos.internal.node.driver;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.ApplyTask.CommandStatus;
@@ -45,13 +50,8 @@ import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.message.Frame;
-import io.paxos.model.Command;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
-import io.paxos.model.SlotRange;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Introduction;
 import java.util.List;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.DurableState;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.client.RetryBackoff;
 import io.paxos.internal.node.driver.command.CommandFeeder;
@@ -8,8 +10,6 @@ import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.protocol.Replica;
-import io.paxos.message.FrameCodec;
-import io.paxos.model.DurableState;
 import io.paxos.model.MemberId;
 import io.paxos.model.SessionId;
 import java.util.SplittableRandom;
@@ -53,7 +53,7 @@ public final class DriverParts {
         this.workers = workers;
         long heartbeatMillis = options.timing().heartbeatMillis();
         this.clock = new PauseAwareClock(options.timing().electionTimeoutMinMillis(), heartbeatMillis);
-        this.filter = new FrameFilter(self.node(), peer -> ports.frameVersion(peer) >= FrameCodec.MEMBERSHIP_VERSION);
+        this.filter = new FrameFilter(self.node(), peer -> ports.frameVersion(peer) >= FrameFormat.MEMBERSHIP_VERSION);
         this.disk = new DiskMonitor(options, clock);
         this.outbox = new FrameSender(recovered, ports);
         this.time = new DriverTime(self.node(), outbox::send);

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.HoldName;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.node.driver.state.StateDifference;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.message.Frame;
-import io.paxos.message.Skip;
-import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.transport.Peer;
 import java.time.Duration;
 import java.util.List;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.Forward;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.member.KnownMembers;
 import io.paxos.internal.node.time.ClockComparison;
 import io.paxos.internal.node.time.CommitClock;
 import io.paxos.internal.node.time.NodeTime;
-import io.paxos.message.Message;
-import io.paxos.message.Message.Forward;
-import io.paxos.model.Command;
-import io.paxos.model.CommitTimes;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import java.nio.ByteBuffer;

@@ -4,7 +4,8 @@ package io.paxos.internal.node.driver;
 /** Why a frame was dropped before it reached the core. The protocol retransmits the messages that it needs. */
 public enum DropReason {
     /**
-     * The sender and this node have not adopted the same {@link io.paxos.model.Founding}, which identifies a cluster.
+     * The sender and this node have not adopted the same {@link io.paxos.internal.model.Founding}, which identifies a
+     * cluster.
      */
     OTHER_FOUNDING,
     /**

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.Heartbeat;
+import io.paxos.internal.message.Message.RefusalReason;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableRecord;
 import io.paxos.internal.protocol.Effects;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.Replica;
-import io.paxos.message.Message;
-import io.paxos.message.Message.Heartbeat;
-import io.paxos.message.Message.RefusalReason;
-import io.paxos.model.Command;
-import io.paxos.model.DurableRecord;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.message.Message.Heartbeat;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.read.ReadScheduler;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Message.Heartbeat;
-import io.paxos.model.Founding;
-import io.paxos.model.Proposal;
 import java.util.List;
 
 /**

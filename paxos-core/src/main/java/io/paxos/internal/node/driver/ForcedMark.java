@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
 import java.util.ArrayList;
 import java.util.List;
 

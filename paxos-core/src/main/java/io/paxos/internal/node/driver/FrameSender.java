@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.DurableProgress;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.driver.state.SnapshotStatus;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.message.Message.DurableProgress;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -88,7 +88,7 @@ public final class FrameSender {
 
     /** Returns whether the receiver's release is known to read such a message. */
     public boolean canRead(NodeId receiver, Message message) {
-        int version = FrameCodec.versionOf(message);
+        int version = FrameFormat.versionOf(message);
         return version == 1 || ports.frameVersion(receiver) >= version;
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
-import io.paxos.model.Ballot;
+import io.paxos.internal.model.Ballot;
 
 /**
  * Measures the gaps between the leader's heartbeats, as the follower's core sees them. A stalled leader, a congested

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
-import io.paxos.model.SlotRange;
+import io.paxos.internal.model.SlotRange;
 
 /**
  * A request to read a page of chosen values from the journal. {@link Driver#onChosenRead} receives the result.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.message.Message.Heartbeat;
 import io.paxos.internal.node.driver.read.StalenessTracker;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Message.Heartbeat;
 import io.paxos.model.MemberId;
 
 /**

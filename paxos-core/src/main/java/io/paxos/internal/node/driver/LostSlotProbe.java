@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.protocol.Event;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.AppliedDigest;
+import io.paxos.internal.message.Message.Heartbeat;
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.message.Message.StateHashes;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.state.DivergenceDetector;
@@ -8,12 +14,6 @@ import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.node.driver.state.StateComparison;
 import io.paxos.internal.protocol.Event;
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
-import io.paxos.message.Message.AppliedDigest;
-import io.paxos.message.Message.Heartbeat;
-import io.paxos.message.Message.SnapshotPiece;
-import io.paxos.message.Message.SnapshotRequest;
-import io.paxos.message.Message.StateHashes;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 

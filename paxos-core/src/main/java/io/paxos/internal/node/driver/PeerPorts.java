@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
-import io.paxos.model.MemberAddress;
+import io.paxos.internal.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.message.Claim;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.protocol.ElectionNeed;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.SlotPace;
-import io.paxos.message.Claim;
-import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.List;

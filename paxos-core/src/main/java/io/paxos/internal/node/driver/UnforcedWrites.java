@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
-import io.paxos.model.DurableRecord;
-import io.paxos.model.Proposal;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Proposal;
 import java.util.ArrayDeque;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.HoldName;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.driver.read.RetainedLog;
 import io.paxos.internal.node.driver.state.SnapshotPorts;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.Founding;
-import io.paxos.model.HoldName;
-import io.paxos.model.Proposal;
 import java.util.List;
 import java.util.SortedMap;
 

@@ -2,12 +2,12 @@
 package io.paxos.internal.node.event;
 
 import io.paxos.internal.node.event.EventManifest.EventFile;
+import io.paxos.internal.storage.FileStatus;
+import io.paxos.internal.storage.IoFailures;
+import io.paxos.internal.storage.ResourceShortageException;
+import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageFile;
 import io.paxos.model.Entry;
-import io.paxos.storage.FileStatus;
-import io.paxos.storage.IoFailures;
-import io.paxos.storage.ResourceShortageException;
-import io.paxos.storage.Storage;
-import io.paxos.storage.StorageFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

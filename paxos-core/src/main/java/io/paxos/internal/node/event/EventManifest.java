@@ -2,7 +2,7 @@
 package io.paxos.internal.node.event;
 
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.model.Slots;
+import io.paxos.internal.model.Slots;
 import java.util.List;
 
 /**

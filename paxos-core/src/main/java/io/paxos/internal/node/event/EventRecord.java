@@ -2,8 +2,8 @@
 package io.paxos.internal.node.event;
 
 import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.storage.Crc32c;
 import io.paxos.model.Position;
-import io.paxos.storage.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

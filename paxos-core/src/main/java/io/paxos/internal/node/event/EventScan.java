@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.event;
 
+import io.paxos.internal.storage.ResourceShortageException;
+import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageFile;
+import io.paxos.internal.storage.StorageIo;
 import io.paxos.model.Position;
-import io.paxos.storage.ResourceShortageException;
-import io.paxos.storage.Storage;
-import io.paxos.storage.StorageFile;
-import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@
 package io.paxos.internal.node.event;
 
 import io.paxos.internal.node.event.EventManifest.EventFile;
+import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageFile;
+import io.paxos.internal.storage.StorageIo;
 import io.paxos.model.Position;
-import io.paxos.storage.Storage;
-import io.paxos.storage.StorageFile;
-import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.failure;
 
-import io.paxos.message.Skip;
-import io.paxos.model.Command;
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Command;
 import io.paxos.model.Position;
 import java.util.Locale;
 

@@ -2,7 +2,7 @@
 package io.paxos.internal.node.failure;
 
 import io.paxos.internal.base.LossyValueException;
-import io.paxos.message.Skip;
+import io.paxos.internal.message.Skip;
 import io.paxos.model.Position;
 import java.util.List;
 import java.util.Objects;

@@ -4,10 +4,10 @@ package io.paxos.internal.node.failure;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.internal.base.FieldBuffer;
-import io.paxos.message.Skip;
-import io.paxos.storage.Crc32c;
-import io.paxos.storage.SmallFiles;
-import io.paxos.storage.Storage;
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.storage.Crc32c;
+import io.paxos.internal.storage.SmallFiles;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

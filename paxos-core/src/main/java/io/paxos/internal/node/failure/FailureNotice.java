@@ -2,10 +2,10 @@
 package io.paxos.internal.node.failure;
 
 import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.message.Skip;
-import io.paxos.model.Command;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;

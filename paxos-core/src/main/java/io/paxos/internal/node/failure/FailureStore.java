@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.failure;
 
-import io.paxos.message.Skip;
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.Position;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;

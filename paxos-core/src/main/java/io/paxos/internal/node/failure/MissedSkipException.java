@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.failure;
 
-import io.paxos.message.Skip;
+import io.paxos.internal.message.Skip;
 
 /** Thrown when a replica reaches the decision to skip a command that it has applied. Its state has diverged. */
 public final class MissedSkipException extends RuntimeException {

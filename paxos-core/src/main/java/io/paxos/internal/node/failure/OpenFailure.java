@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.failure;
 
-import io.paxos.model.MembershipHistory;
+import io.paxos.internal.model.MembershipHistory;
 import org.jspecify.annotations.Nullable;
 
 /**

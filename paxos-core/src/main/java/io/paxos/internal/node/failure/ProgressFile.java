@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.failure;
 
+import io.paxos.internal.message.Skip;
 import io.paxos.internal.node.failure.ProgressRecord.State;
-import io.paxos.message.Skip;
+import io.paxos.internal.storage.SmallFiles;
+import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageFile;
+import io.paxos.internal.storage.StorageIo;
 import io.paxos.model.MemberId;
 import io.paxos.model.Position;
-import io.paxos.storage.SmallFiles;
-import io.paxos.storage.Storage;
-import io.paxos.storage.StorageFile;
-import io.paxos.storage.StorageIo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

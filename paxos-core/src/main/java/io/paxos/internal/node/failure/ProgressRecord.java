@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.failure;
 
+import io.paxos.internal.model.Slots;
+import io.paxos.internal.storage.Crc32c;
 import io.paxos.model.Position;
-import io.paxos.model.Slots;
-import io.paxos.storage.Crc32c;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

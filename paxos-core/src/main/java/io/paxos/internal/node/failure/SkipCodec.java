@@ -2,11 +2,11 @@
 package io.paxos.internal.node.failure;
 
 import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Proposal;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.message.Skip;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import java.io.DataOutput;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.failure;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.CorruptValueException;
+import io.paxos.internal.model.Value;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.message.Skip;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.model.CorruptValueException;
-import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.failure;
 
-import io.paxos.message.Skip;
+import io.paxos.internal.message.Skip;
 import io.paxos.model.Position;
 import org.jspecify.annotations.Nullable;
 

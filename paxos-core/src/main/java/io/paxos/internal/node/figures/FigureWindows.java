@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.figures;
 
-import io.paxos.message.Message;
+import io.paxos.internal.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,6 +2,8 @@
 package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.base.ThrowingRunnable;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.ApplyTask;
@@ -13,10 +15,8 @@ import io.paxos.internal.node.runtime.report.StallDetector;
 import io.paxos.internal.node.runtime.report.Watchers;
 import io.paxos.internal.node.work.DriverInput;
 import io.paxos.internal.node.work.TaskApplier;
-import io.paxos.model.Batch;
-import io.paxos.model.Proposal;
-import io.paxos.session.SessionCensus;
-import io.paxos.session.SessionResult;
+import io.paxos.internal.session.SessionCensus;
+import io.paxos.internal.session.SessionResult;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -4,13 +4,13 @@ package io.paxos.internal.node.runtime;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.runtime.report.EventReporter;
 import io.paxos.internal.node.runtime.report.StatusPublisher;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

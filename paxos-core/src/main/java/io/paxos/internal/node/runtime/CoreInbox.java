@@ -3,15 +3,15 @@ package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.base.HeldPieces;
 import io.paxos.internal.base.jvm.Pass;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.PieceMemory;
 import io.paxos.internal.node.work.DriverInput;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.node.work.ReportInbox;
 import io.paxos.internal.node.work.SharedLimits;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.model.PieceMemory;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
@@ -95,7 +95,7 @@ public final class CoreInbox implements Transport.Receiver, ReportInbox {
                 return null;
             }
             ticks.onInput();
-            int length = FrameCodec.encodedLength(frame);
+            int length = FrameFormat.encodedLength(frame);
             long waitingBytes = queuedFrameBytes.getAndAdd(length);
             PieceMemory memory = HeldPieces.memoryOf(frame);
             boolean isFull = waitingBytes > 0 && waitingBytes + length > bytesMax;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.node.driver.Driver;
@@ -22,7 +23,6 @@ import io.paxos.internal.node.work.NodeCore;
 import io.paxos.internal.node.work.NodeTicks;
 import io.paxos.internal.node.work.SnapshotTask;
 import io.paxos.internal.node.work.WorkQueues;
-import io.paxos.model.HoldName;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;

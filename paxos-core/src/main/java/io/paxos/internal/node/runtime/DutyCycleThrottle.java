@@ -2,7 +2,7 @@
 package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.node.work.VolumeShare;
-import io.paxos.snapshot.WriteThrottle;
+import io.paxos.internal.snapshot.WriteThrottle;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

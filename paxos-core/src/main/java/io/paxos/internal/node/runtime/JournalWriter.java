@@ -2,6 +2,8 @@
 package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.base.ThrowingSupplier;
+import io.paxos.internal.journal.Journal;
+import io.paxos.internal.model.DurableRecord;
 import io.paxos.internal.node.runtime.report.FlightEvents;
 import io.paxos.internal.node.runtime.report.LatencyTracker;
 import io.paxos.internal.node.runtime.report.NodeInstruments;
@@ -9,8 +11,6 @@ import io.paxos.internal.node.runtime.report.TimingObservers;
 import io.paxos.internal.node.work.DriverInput;
 import io.paxos.internal.node.work.JournalTasks;
 import io.paxos.internal.node.work.JournalWrite;
-import io.paxos.journal.Journal;
-import io.paxos.model.DurableRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.journal.Journal;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.LogRules;
 import io.paxos.internal.node.runtime.report.FreeSpace;
 import io.paxos.internal.node.runtime.report.RuntimeListener;
 import io.paxos.internal.node.work.NodeEnvironment;
-import io.paxos.journal.Journal;
-import io.paxos.storage.Storage;
+import io.paxos.internal.storage.Storage;
 import io.paxos.transport.Transport;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;

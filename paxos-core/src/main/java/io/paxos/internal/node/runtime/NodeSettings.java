@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.model.ClusterId;
-import io.paxos.model.FoundingPlan;
 
 /**
  * The settings of a node's runtime. They hold no resource, so several nodes can share them.

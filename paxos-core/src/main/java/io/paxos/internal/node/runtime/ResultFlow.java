@@ -5,7 +5,7 @@ import io.paxos.internal.node.apply.EarlyResults;
 import io.paxos.internal.node.apply.OwnResults;
 import io.paxos.internal.node.callback.HeapBudget;
 import io.paxos.internal.node.work.DriverInput;
-import io.paxos.session.SessionResult;
+import io.paxos.internal.session.SessionResult;
 import java.util.List;
 
 /**

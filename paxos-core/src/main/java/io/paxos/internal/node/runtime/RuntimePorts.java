@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.HoldName;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.PeerPorts;
@@ -12,11 +16,7 @@ import io.paxos.internal.node.runtime.report.NodeInstruments;
 import io.paxos.internal.node.runtime.request.ClientSessions;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Skip;
-import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
 import java.time.Duration;
@@ -90,7 +90,7 @@ final class RuntimePorts implements DriverPorts {
         // peer, so warn only if the peer is connected both before and after the version is read.
         boolean connected = transport.isReachable(node);
         int version = transport.frameVersion(node);
-        if (connected && version == FrameCodec.VERSION && transport.isReachable(node)) {
+        if (connected && version == FrameFormat.VERSION && transport.isReachable(node)) {
             reporter.warnAboutOldFrameVersion(node);
         }
         return version;

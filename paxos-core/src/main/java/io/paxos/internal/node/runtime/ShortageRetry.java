@@ -2,7 +2,7 @@
 package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.base.ThrowingRunnable;
-import io.paxos.storage.ResourceShortageException;
+import io.paxos.internal.storage.ResourceShortageException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

@@ -3,15 +3,15 @@ package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.journal.Journal;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.node.driver.PeerPorts;
-import io.paxos.journal.Journal;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.message.Message;
 import io.paxos.model.FoundingId;
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
@@ -90,7 +90,7 @@ final class TransportPeers implements PeerPorts {
     public List<MemberAddress> storedAddresses() {
         try {
             ByteBuffer content = journal.readAddresses();
-            Frame frame = content.hasRemaining() ? FrameCodec.decode(content) : null;
+            Frame frame = content.hasRemaining() ? FrameFormat.decode(content) : null;
             if (frame != null && frame.sender().equals(self) && frame.message() instanceof Message.Addresses stored) {
                 return stored.known();
             }
@@ -113,8 +113,8 @@ final class TransportPeers implements PeerPorts {
             return;
         }
         Frame frame = new Frame(FoundingId.NONE, 0, self, boot, new Message.Addresses(addresses, false));
-        ByteBuffer content = ByteBuffer.allocate(FrameCodec.encodedLength(frame));
-        FrameCodec.encode(frame, content);
+        ByteBuffer content = ByteBuffer.allocate(FrameFormat.encodedLength(frame));
+        FrameFormat.encode(frame, content);
         try {
             journal.writeAddresses(content.flip());
             tasks.onSuccess(MonitoredTask.ADDRESSES);

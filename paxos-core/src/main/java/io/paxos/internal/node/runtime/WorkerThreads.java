@@ -3,6 +3,7 @@ package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.model.DurableState;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.internal.node.apply.store.DiskState;
@@ -12,7 +13,6 @@ import io.paxos.internal.node.runtime.report.StartupReporter;
 import io.paxos.internal.node.runtime.request.CallbackExecutor;
 import io.paxos.internal.node.work.NodeWorkers;
 import io.paxos.internal.node.work.SharedLimits;
-import io.paxos.model.DurableState;
 import io.paxos.model.SessionId;
 import java.io.IOException;
 import java.util.List;

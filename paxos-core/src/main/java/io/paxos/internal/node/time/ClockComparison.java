@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.time;
 
-import io.paxos.message.Message;
-import io.paxos.message.Message.ClockReading;
-import io.paxos.model.CommitTimes;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.ClockReading;
+import io.paxos.internal.model.CommitTimes;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;

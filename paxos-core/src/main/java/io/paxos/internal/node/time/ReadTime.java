@@ -2,7 +2,7 @@
 package io.paxos.internal.node.time;
 
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.model.CommitTimes;
+import io.paxos.internal.model.CommitTimes;
 import java.util.List;
 
 /**

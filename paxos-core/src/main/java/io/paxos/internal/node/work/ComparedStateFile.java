@@ -4,10 +4,10 @@ package io.paxos.internal.node.work;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.internal.node.driver.state.StateDifference;
-import io.paxos.snapshot.WriteThrottle;
-import io.paxos.storage.Storage;
-import io.paxos.storage.StorageFile;
-import io.paxos.storage.StorageIo;
+import io.paxos.internal.snapshot.WriteThrottle;
+import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageFile;
+import io.paxos.internal.storage.StorageIo;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

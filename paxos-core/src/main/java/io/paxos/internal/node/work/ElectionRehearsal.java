@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.protocol.Effects;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.LeaseTerms;
@@ -10,14 +16,8 @@ import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.model.Command;
-import io.paxos.model.DurableState;
 import io.paxos.model.FoundingId;
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
@@ -124,9 +124,9 @@ public final class ElectionRehearsal {
     private void send(NodeId from, List<Effects.Envelope> envelopes) {
         for (Effects.Envelope envelope : envelopes) {
             var frame = new Frame(FoundingId.NONE, 0, memberOf(from), 1, envelope.message());
-            ByteBuffer bytes = ByteBuffer.allocate(FrameCodec.encodedLength(frame));
-            FrameCodec.encode(frame, bytes);
-            deliveries.add(new Delivery(envelope.to(), FrameCodec.decode(bytes.clear())));
+            ByteBuffer bytes = ByteBuffer.allocate(FrameFormat.encodedLength(frame));
+            FrameFormat.encode(frame, bytes);
+            deliveries.add(new Delivery(envelope.to(), FrameFormat.decode(bytes.clear())));
         }
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.LogApplier;
@@ -10,8 +12,6 @@ import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.OpenFailure;
 import io.paxos.internal.node.failure.OpenFailure.Cause;
-import io.paxos.message.Skip;
-import io.paxos.model.Proposal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

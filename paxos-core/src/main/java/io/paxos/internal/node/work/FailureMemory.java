@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.CallGuard;
 import io.paxos.internal.node.apply.LogApplier;
@@ -15,12 +19,8 @@ import io.paxos.internal.node.failure.FailureStore;
 import io.paxos.internal.node.failure.OpenFailure;
 import io.paxos.internal.node.failure.OpenFailure.Cause;
 import io.paxos.internal.node.failure.ProgressFile;
-import io.paxos.message.Skip;
-import io.paxos.model.Command;
-import io.paxos.model.DurableState;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.Position;
-import io.paxos.model.Proposal;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.HoldName;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.SnapshotReadRequest;
@@ -9,14 +17,6 @@ import io.paxos.internal.node.driver.JournalRead;
 import io.paxos.internal.node.driver.WorkerPorts;
 import io.paxos.internal.node.driver.state.SnapshotPorts;
 import io.paxos.internal.node.driver.state.StateKind;
-import io.paxos.message.Message.SnapshotPiece;
-import io.paxos.message.Message.SnapshotRequest;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.Founding;
-import io.paxos.model.HoldName;
-import io.paxos.model.Proposal;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

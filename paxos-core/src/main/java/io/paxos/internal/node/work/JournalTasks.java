@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
-import io.paxos.hostlog.HostLog;
+import io.paxos.internal.hostlog.HostLog;
+import io.paxos.internal.journal.Journal;
+import io.paxos.internal.journal.JournalDamage;
+import io.paxos.internal.journal.JournalSpace;
+import io.paxos.internal.journal.UnknownSlotsException;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.JournalRead;
 import io.paxos.internal.node.event.EventLog;
-import io.paxos.journal.Journal;
-import io.paxos.journal.JournalDamage;
-import io.paxos.journal.JournalSpace;
-import io.paxos.journal.UnknownSlotsException;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

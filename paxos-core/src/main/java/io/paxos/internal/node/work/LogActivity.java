@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
-import io.paxos.snapshot.WriteThrottle;
+import io.paxos.internal.snapshot.WriteThrottle;
 
 /** Detects whether a node applies slots. A throttle protects the journal's latency, so an idle node needs none. */
 final class LogActivity {

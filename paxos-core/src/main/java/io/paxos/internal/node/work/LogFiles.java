@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.apply.SnapshotInterval;
@@ -8,12 +11,9 @@ import io.paxos.internal.node.driver.read.LogRetention;
 import io.paxos.internal.node.event.EventLog;
 import io.paxos.internal.node.event.EventManifest;
 import io.paxos.internal.node.work.LogFileFormat.StoredIndex;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
+import io.paxos.internal.storage.SmallFiles;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.FoundingId;
-import io.paxos.model.HoldName;
-import io.paxos.storage.SmallFiles;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;

@@ -2,6 +2,10 @@
 package io.paxos.internal.node.work;
 
 import io.paxos.internal.base.UnstoredOutput;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.CapturedState;
@@ -17,10 +21,6 @@ import io.paxos.internal.node.apply.StartupState;
 import io.paxos.internal.node.driver.read.LogRetention;
 import io.paxos.internal.node.driver.state.StateKind;
 import io.paxos.internal.node.failure.RestartNeededException;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
-import io.paxos.model.MembershipHistory;
-import io.paxos.model.SnapshotId;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.DriverPorts;
@@ -8,9 +11,6 @@ import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.state.StateComparison;
 import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.StartMode;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.model.FoundingPlan;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 

@@ -2,8 +2,8 @@
 package io.paxos.internal.node.work;
 
 import io.paxos.internal.base.admission.ReleaseMemory;
+import io.paxos.internal.journal.Journal;
 import io.paxos.internal.node.time.NodeTime;
-import io.paxos.journal.Journal;
 import io.paxos.model.NodeId;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

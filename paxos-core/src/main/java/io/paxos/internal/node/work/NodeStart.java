@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
-import io.paxos.journal.Journal;
-import io.paxos.journal.JournalException;
-import io.paxos.journal.JournalOptions;
-import io.paxos.journal.SegmentedJournal;
-import io.paxos.journal.SharingJournals;
+import io.paxos.internal.journal.Journal;
+import io.paxos.internal.journal.JournalException;
+import io.paxos.internal.journal.JournalOptions;
+import io.paxos.internal.journal.SegmentedJournal;
+import io.paxos.internal.journal.SharingJournals;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Founding;
-import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 
 /**

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.journal.Journal;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Slots;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.apply.StartupState;
 import io.paxos.internal.node.apply.store.DiskApplication;
 import io.paxos.internal.node.driver.read.LogRetention;
 import io.paxos.internal.node.failure.FailurePolicy;
-import io.paxos.journal.Journal;
-import io.paxos.model.DurableState;
-import io.paxos.model.Slots;
-import io.paxos.model.SnapshotId;
-import io.paxos.snapshot.SnapshotStore;
-import io.paxos.storage.Storage;
+import io.paxos.internal.snapshot.SnapshotStore;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

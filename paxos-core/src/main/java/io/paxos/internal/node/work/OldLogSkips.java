@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.apply.StateRebuild;
@@ -8,12 +12,8 @@ import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.node.failure.SkipNote;
 import io.paxos.internal.node.failure.SkipPermit;
-import io.paxos.message.Skip;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
-import io.paxos.model.SnapshotId;
-import io.paxos.snapshot.SnapshotStore;
-import io.paxos.storage.Storage;
+import io.paxos.internal.snapshot.SnapshotStore;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.apply.LogRules;
 import io.paxos.internal.node.apply.LogSlice;
 import io.paxos.internal.node.apply.ReadFailure;
@@ -9,7 +10,6 @@ import io.paxos.internal.node.driver.read.LogAnswer;
 import io.paxos.internal.node.driver.read.LogRead;
 import io.paxos.internal.node.event.EventLog;
 import io.paxos.model.Entry;
-import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
-import io.paxos.message.Message;
+import io.paxos.internal.message.Message;
 
 /** One node's part of the limits that hold for several nodes together. Thread-safe. No method blocks. */
 public interface SharedLimits {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.node.apply.CapturedState;
 import io.paxos.internal.node.apply.SnapshotContent;
 import io.paxos.internal.node.apply.SnapshotInterval;
 import io.paxos.internal.node.apply.store.StoreFlush;
-import io.paxos.model.Founding;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 import org.jspecify.annotations.Nullable;
 
 /** A change of the snapshot files. {@link SnapshotTasks} runs these tasks in order. */

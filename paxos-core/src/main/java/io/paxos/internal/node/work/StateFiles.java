@@ -3,10 +3,10 @@ package io.paxos.internal.node.work;
 
 import io.paxos.internal.node.apply.SnapshotFiles;
 import io.paxos.internal.node.driver.read.LogRetention;
-import io.paxos.snapshot.DivergenceMarker;
-import io.paxos.snapshot.SnapshotStore;
-import io.paxos.storage.DirectoryTree;
-import io.paxos.storage.Storage;
+import io.paxos.internal.snapshot.DivergenceMarker;
+import io.paxos.internal.snapshot.SnapshotStore;
+import io.paxos.internal.storage.DirectoryTree;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

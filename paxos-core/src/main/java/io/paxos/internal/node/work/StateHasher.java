@@ -2,12 +2,12 @@
 package io.paxos.internal.node.work;
 
 import io.paxos.internal.base.UnstoredOutput;
+import io.paxos.internal.message.Message.ComparisonAnswer;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.CapturedState;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.apply.StateHashChain.ResultsHash;
-import io.paxos.message.Message.ComparisonAnswer;
-import io.paxos.storage.Storage;
+import io.paxos.internal.storage.Storage;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

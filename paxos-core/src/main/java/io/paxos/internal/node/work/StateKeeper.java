@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.InstallResult;
 import io.paxos.internal.node.apply.LogApplier;
@@ -10,9 +13,6 @@ import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.node.apply.StartupState;
 import io.paxos.internal.node.apply.store.DiskState;
 import io.paxos.internal.node.driver.state.StateKind;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
-import io.paxos.model.SnapshotId;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.ApplyTask.Flush.Copy;
 import io.paxos.internal.node.apply.InstallResult;
@@ -14,10 +17,7 @@ import io.paxos.internal.node.apply.store.DiskState;
 import io.paxos.internal.node.apply.store.StoreFailedException;
 import io.paxos.internal.node.apply.store.StoreFlush;
 import io.paxos.internal.node.driver.state.StateKind;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
-import io.paxos.model.SnapshotId;
-import io.paxos.snapshot.WriteThrottle;
+import io.paxos.internal.snapshot.WriteThrottle;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Consumer;

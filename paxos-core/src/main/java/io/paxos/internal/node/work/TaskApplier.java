@@ -2,6 +2,10 @@
 package io.paxos.internal.node.work;
 
 import io.paxos.internal.base.ThrowingRunnable;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.ApplyTask;
@@ -14,12 +18,8 @@ import io.paxos.internal.node.apply.store.DiskState;
 import io.paxos.internal.node.apply.store.StoreFailedException;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.failure.MissedSkipException;
-import io.paxos.model.Command;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
-import io.paxos.model.Proposal;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionResult;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.node.driver.JournalRead;
-import io.paxos.model.HoldName;
 import java.util.List;
 import java.util.SortedMap;
 

@@ -1,6 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.acceptor;
 
+import io.paxos.internal.message.Message.Accept;
+import io.paxos.internal.message.Message.Accepted;
+import io.paxos.internal.message.Message.Prepare;
+import io.paxos.internal.message.Message.Promise;
+import io.paxos.internal.message.Message.Rejected;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.Slots;
 import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.FollowedLeader;
 import io.paxos.internal.protocol.InvariantViolation;
@@ -9,18 +20,7 @@ import io.paxos.internal.protocol.MessageSizes;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.learner.Learner;
 import io.paxos.internal.protocol.learner.LostValues;
-import io.paxos.message.Message.Accept;
-import io.paxos.message.Message.Accepted;
-import io.paxos.message.Message.Prepare;
-import io.paxos.message.Message.Promise;
-import io.paxos.message.Message.Rejected;
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
 import io.paxos.model.MemberId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
-import io.paxos.model.Slots;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.learner;
 
+import io.paxos.internal.message.Message.CatchUpPage;
+import io.paxos.internal.message.Message.CatchUpRequest;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.Memberships;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message.CatchUpPage;
-import io.paxos.message.Message.CatchUpRequest;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
-import io.paxos.model.Value;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.learner;
 
+import io.paxos.internal.message.Message.ChosenNotice;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.InvariantViolation;
 import io.paxos.internal.protocol.MemberHealth;
 import io.paxos.internal.protocol.Memberships;
 import io.paxos.internal.protocol.acceptor.OpenVotes;
-import io.paxos.message.Message.ChosenNotice;
-import io.paxos.model.Batch;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.learner;
 
+import io.paxos.internal.message.Message.ChosenValues;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.Memberships;
 import io.paxos.internal.protocol.MessageSizes;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message.ChosenValues;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.learner;
 
-import io.paxos.model.SlotRange;
-import io.paxos.model.SlotSet;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.SlotSet;
 import org.jspecify.annotations.Nullable;
 
 /**

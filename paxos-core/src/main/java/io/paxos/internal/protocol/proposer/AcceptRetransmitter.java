@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.proposer;
 
+import io.paxos.internal.message.Message.Accept;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.protocol.Backlog;
 import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.internal.protocol.acceptor.Acceptor;
-import io.paxos.message.Message.Accept;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import java.util.Arrays;
 import java.util.Collection;
 

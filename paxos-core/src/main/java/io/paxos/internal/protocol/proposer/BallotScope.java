@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.proposer;
 
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.protocol.InvariantViolation;
 import io.paxos.internal.protocol.Memberships;
-import io.paxos.model.Membership;
 
 /**
  * The slots in which a leader may use its ballot. One ballot serves one set of voters: those that its phase 1 asked.

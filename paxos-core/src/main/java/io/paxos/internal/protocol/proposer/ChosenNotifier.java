@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.proposer;
 
+import io.paxos.internal.message.Message.ChosenNotice;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.SlotSet;
 import io.paxos.internal.protocol.EffectsBuilder;
-import io.paxos.message.Message.ChosenNotice;
-import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
-import io.paxos.model.SlotRange;
-import io.paxos.model.SlotSet;
 import java.util.List;
 
 /**

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.proposer;
 
+import io.paxos.internal.message.Message.Heartbeat;
+import io.paxos.internal.message.Message.HeartbeatAck;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.protocol.Backlog;
 import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.MemberProgress;
 import io.paxos.internal.protocol.Memberships;
 import io.paxos.internal.protocol.PeerClaims;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message.Heartbeat;
-import io.paxos.message.Message.HeartbeatAck;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.VoterSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.proposer;
 
-import io.paxos.model.Proposal;
-import io.paxos.model.VoterSet;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.VoterSet;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

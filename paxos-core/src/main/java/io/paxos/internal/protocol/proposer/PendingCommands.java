@@ -2,10 +2,10 @@
 package io.paxos.internal.protocol.proposer;
 
 import io.paxos.internal.base.admission.CommandRules;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.protocol.MessageSizes;
 import io.paxos.internal.protocol.ProtocolLimits;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.proposer;
 
+import io.paxos.internal.message.Message.Promise;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.Slots;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.protocol.InvariantViolation;
-import io.paxos.message.Message.Promise;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
-import io.paxos.model.Slots;
-import io.paxos.model.VoterSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,6 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.proposer;
 
+import io.paxos.internal.message.Message.Accepted;
+import io.paxos.internal.message.Message.HeartbeatAck;
+import io.paxos.internal.message.Message.Prepare;
+import io.paxos.internal.message.Message.Promise;
+import io.paxos.internal.message.Message.Rejected;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Slots;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.ElectionBackoff;
 import io.paxos.internal.protocol.Event;
@@ -18,19 +29,8 @@ import io.paxos.internal.protocol.acceptor.Acceptor;
 import io.paxos.internal.protocol.learner.CatchUp;
 import io.paxos.internal.protocol.learner.Learner;
 import io.paxos.internal.protocol.learner.LearnerReplication;
-import io.paxos.message.Message.Accepted;
-import io.paxos.message.Message.HeartbeatAck;
-import io.paxos.message.Message.Prepare;
-import io.paxos.message.Message.Promise;
-import io.paxos.message.Message.Rejected;
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.Slots;
-import io.paxos.model.Value;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;

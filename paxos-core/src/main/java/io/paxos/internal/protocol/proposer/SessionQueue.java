@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.proposer;
 
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
 import java.util.ArrayList;
 import java.util.Objects;
 import java.util.TreeMap;

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.proposer;
 
+import io.paxos.internal.message.Message.Accept;
+import io.paxos.internal.message.Message.Accepted;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.MembershipCommands;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.InvariantViolation;
@@ -9,17 +18,8 @@ import io.paxos.internal.protocol.SlotPace;
 import io.paxos.internal.protocol.learner.Learner;
 import io.paxos.internal.protocol.learner.LearnerReplication;
 import io.paxos.internal.protocol.read.ReaderLeases;
-import io.paxos.message.Message.Accept;
-import io.paxos.message.Message.Accepted;
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipCommands;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
-import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

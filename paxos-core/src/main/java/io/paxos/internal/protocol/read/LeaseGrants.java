@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.read;
 
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.protocol.LeaseTerms;
-import io.paxos.model.Ballot;
 
 /**
  * The read lease that this member has granted to a leader. Until the lease expires, the member promises a higher ballot

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.read;
 
+import io.paxos.internal.message.Message.LeaseSurrender;
+import io.paxos.internal.message.Message.ReadPointAnswer;
+import io.paxos.internal.message.Message.ReadPointRequest;
+import io.paxos.internal.message.Message.ReadRound;
+import io.paxos.internal.message.Message.ReadRoundAnswer;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.FollowedLeader;
 import io.paxos.internal.protocol.LeaseTerms;
@@ -9,15 +16,8 @@ import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.PeerClaims;
 import io.paxos.internal.protocol.SharedState;
 import io.paxos.internal.protocol.proposer.Proposer;
-import io.paxos.message.Message.LeaseSurrender;
-import io.paxos.message.Message.ReadPointAnswer;
-import io.paxos.message.Message.ReadPointRequest;
-import io.paxos.message.Message.ReadRound;
-import io.paxos.message.Message.ReadRoundAnswer;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.VoterSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

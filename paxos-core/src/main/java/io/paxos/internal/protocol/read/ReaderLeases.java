@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.read;
 
+import io.paxos.internal.message.Message.Accept;
+import io.paxos.internal.message.Message.ReaderGrant;
+import io.paxos.internal.message.Message.ReaderReport;
+import io.paxos.internal.message.Message.Tenure;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.protocol.EffectsBuilder;
 import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.SharedState;
 import io.paxos.internal.protocol.proposer.OpenSlot;
-import io.paxos.message.Message.Accept;
-import io.paxos.message.Message.ReaderGrant;
-import io.paxos.message.Message.ReaderReport;
-import io.paxos.message.Message.Tenure;
-import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

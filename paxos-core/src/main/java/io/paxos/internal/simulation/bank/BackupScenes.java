@@ -2,9 +2,9 @@
 package io.paxos.internal.simulation.bank;
 
 import io.paxos.internal.host.backup.BackupManifest;
+import io.paxos.internal.model.CommitTimes;
 import io.paxos.internal.simulation.host.HostCluster;
 import io.paxos.internal.simulation.host.SimulatedHostProcess;
-import io.paxos.model.CommitTimes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.bank;
 
+import io.paxos.internal.model.CommitTimes;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.model.ClusterId;
-import io.paxos.model.CommitTimes;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;

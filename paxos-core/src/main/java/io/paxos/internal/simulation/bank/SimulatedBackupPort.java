@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.bank;
 
-import io.paxos.hostlog.HostLog;
 import io.paxos.internal.group.sender.JointReadRun;
 import io.paxos.internal.host.backup.BackupManifest;
 import io.paxos.internal.host.backup.BackupPort;
 import io.paxos.internal.host.backup.BackupRun;
 import io.paxos.internal.host.backup.BackupRun.Source;
 import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.hostlog.HostLog;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.backup.BackupWriter;
 import io.paxos.internal.simulation.host.HostCluster;

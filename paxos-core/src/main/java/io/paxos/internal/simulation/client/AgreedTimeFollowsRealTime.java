@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
-import io.paxos.model.Batch;
+import io.paxos.internal.model.Batch;
 import io.paxos.simulation.property.Property;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;

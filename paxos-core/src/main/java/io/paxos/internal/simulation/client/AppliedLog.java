@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.event.EventRecord;
-import io.paxos.model.Batch;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -3,8 +3,8 @@ package io.paxos.internal.simulation.client;
 
 import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.ThrowingSupplier;
-import io.paxos.storage.FileTree;
-import io.paxos.storage.PortableFiles;
+import io.paxos.internal.storage.FileTree;
+import io.paxos.internal.storage.PortableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.simulation.world.EventRecorder;
-import io.paxos.model.Ballot;
-import io.paxos.model.Membership;
 import java.util.Map;
 import java.util.TreeMap;
 

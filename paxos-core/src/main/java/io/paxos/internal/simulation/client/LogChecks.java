@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.model.HoldName;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.LogSlice;
 import io.paxos.internal.node.driver.read.LogAnswer;
 import io.paxos.internal.node.driver.read.LogRetention;
@@ -9,15 +14,10 @@ import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.internal.simulation.world.EventRecorder;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.message.Message;
-import io.paxos.message.Message.SnapshotPiece;
-import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.Entry;
-import io.paxos.model.HoldName;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.model.Proposal;
 import io.paxos.simulation.FaultClass;
 import java.io.IOException;
 import java.util.ArrayList;

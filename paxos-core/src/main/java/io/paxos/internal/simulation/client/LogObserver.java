@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.simulation.node.SimulatedNode;
-import io.paxos.message.Message;
 import io.paxos.model.Entry;
-import io.paxos.model.Proposal;
 import java.util.List;
 
 /** Receives the facts about the nodes' logs that the trace does not contain. It must not change the cluster. */

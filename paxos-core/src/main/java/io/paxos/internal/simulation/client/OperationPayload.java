@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import io.paxos.internal.model.Value;
 import io.paxos.model.Entry;
-import io.paxos.model.Value;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

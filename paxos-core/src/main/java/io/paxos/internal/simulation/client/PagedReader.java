@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.driver.read.LogRetention;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
-import io.paxos.model.HoldName;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

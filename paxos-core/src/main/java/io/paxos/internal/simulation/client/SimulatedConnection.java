@@ -2,17 +2,17 @@
 package io.paxos.internal.simulation.client;
 
 import io.paxos.internal.base.admission.Objection;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.ClientSession;
 import io.paxos.internal.node.client.SessionAdmission;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
-import io.paxos.model.Ballot;
-import io.paxos.model.Command;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;

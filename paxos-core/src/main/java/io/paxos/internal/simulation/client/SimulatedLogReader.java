@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.driver.read.LogAnswer;
 import io.paxos.internal.node.driver.read.LogRead;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;

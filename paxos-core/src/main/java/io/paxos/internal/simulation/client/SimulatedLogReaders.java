@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.simulation.fault.ExtraPhase;
 import io.paxos.internal.simulation.host.RelayedClients;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import io.paxos.simulation.FaultClass;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.client;
 
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.ClientSession;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.client.NodeLimits;
@@ -8,13 +9,12 @@ import io.paxos.internal.node.client.PendingCommand;
 import io.paxos.internal.node.client.RetryBackoff;
 import io.paxos.internal.node.client.RetryBudget;
 import io.paxos.internal.node.client.SessionSettings;
+import io.paxos.internal.session.SessionOpening;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
-import io.paxos.model.Command;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionOpening;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;

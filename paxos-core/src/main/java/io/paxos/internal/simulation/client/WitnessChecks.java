@@ -3,15 +3,15 @@ package io.paxos.internal.simulation.client;
 
 import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.node.driver.member.MembershipEdits.Edit;
 import io.paxos.internal.node.driver.member.MembershipEdits.EditKind;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.model.Command;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.simulation.FaultClass;
 import java.util.List;
 import java.util.function.Predicate;

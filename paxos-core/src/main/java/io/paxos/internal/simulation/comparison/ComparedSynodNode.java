@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.comparison;
 
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.synod.Memory;
 import io.paxos.internal.simulation.synod.Vote;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.Value;
 import io.paxos.simulation.ProtocolComparison;
 import java.util.ArrayList;
 import java.util.HashMap;

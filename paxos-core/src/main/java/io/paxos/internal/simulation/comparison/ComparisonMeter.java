@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.comparison;
 
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.node.figures.FigureValues;
 import io.paxos.internal.node.figures.FigureWindows;
 import io.paxos.internal.simulation.world.RegionMap;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
-import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.ComparisonResult;
 import io.paxos.simulation.PaxosVariant;

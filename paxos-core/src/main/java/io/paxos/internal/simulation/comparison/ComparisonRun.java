@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.comparison;
 
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.simulation.epaxos.EPaxosSafety;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
@@ -10,7 +11,6 @@ import io.paxos.internal.simulation.world.RunConfig;
 import io.paxos.internal.simulation.world.RunOverrides;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.simulation.ComparisonResult;

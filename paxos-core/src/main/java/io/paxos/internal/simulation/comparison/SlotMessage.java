@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.comparison;
 
+import io.paxos.internal.model.Value;
 import io.paxos.internal.simulation.synod.SynodMessage;
 import io.paxos.internal.simulation.synod.SynodMessage.Accept;
-import io.paxos.model.Value;
 import java.util.List;
 
 /** The messages between {@link SynodLog}s. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.comparison;
 
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.simulation.synod.Effects;
 import io.paxos.internal.simulation.synod.Effects.Envelope;
@@ -12,8 +14,6 @@ import io.paxos.internal.simulation.synod.SynodMessage.Accepted;
 import io.paxos.internal.simulation.synod.SynodMessage.Prepare;
 import io.paxos.internal.simulation.synod.SynodMessage.Rejected;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.Value;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

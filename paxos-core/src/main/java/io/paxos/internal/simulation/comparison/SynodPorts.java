@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.comparison;
 
+import io.paxos.internal.model.Value;
 import io.paxos.internal.simulation.synod.Memory;
 import io.paxos.model.MemberId;
-import io.paxos.model.Value;
 
 /**
  * The clock, network, disk and state machine that a {@link SynodLog} uses. These methods must not call back into the

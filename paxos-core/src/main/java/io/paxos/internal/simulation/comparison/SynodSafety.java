@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.comparison;
 
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.simulation.synod.FastMember;
 import io.paxos.internal.simulation.synod.FastVotes;
 import io.paxos.internal.simulation.synod.Vote;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import io.paxos.model.Value;
-import io.paxos.model.VoterSet;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.AddressBook;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
-import io.paxos.model.VoterSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.member.ChangeOutcome;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.RunConfig;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.model.Membership;
 import io.paxos.simulation.FaultClass;
 import java.util.LinkedHashMap;
 import java.util.Map;

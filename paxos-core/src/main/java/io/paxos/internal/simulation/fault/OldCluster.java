@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.simulation.client.OperationPayload;
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.model.Proposal;
 import io.paxos.simulation.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.model.Value;
 import io.paxos.message.Frame;
-import io.paxos.message.Message.SnapshotPiece;
-import io.paxos.model.Value;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.TreeMap;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.RunConfig;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.QuorumSystem;
 import io.paxos.simulation.SimulationOptions;
 import java.util.List;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.simulation.client.OpenVotes;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.Workload;

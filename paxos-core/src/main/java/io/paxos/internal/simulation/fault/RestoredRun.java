@@ -2,6 +2,8 @@
 package io.paxos.internal.simulation.fault;
 
 import io.paxos.StateMachine;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.node.backup.RestoredSlots;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.simulation.client.OperationPayload;
@@ -12,8 +14,7 @@ import io.paxos.internal.simulation.world.EventRecorder;
 import io.paxos.internal.simulation.world.RunConfig;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
-import io.paxos.model.Command;
-import io.paxos.model.FoundingPlan;
+import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.model.QuorumSystem;
 import io.paxos.simulation.Workload;
 import io.paxos.simulation.property.AppliesInOrder;
@@ -21,7 +22,6 @@ import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.StopsOnlyForCause;
 import io.paxos.simulation.trace.Trace;
 import io.paxos.simulation.trace.TraceEvent;
-import io.paxos.snapshot.SnapshotSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,17 +2,17 @@
 package io.paxos.internal.simulation.fault;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.journal.SurvivingLog;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.GroupName;
 import io.paxos.internal.node.backup.BackupWriter;
 import io.paxos.internal.node.backup.RestoreWriter;
 import io.paxos.internal.node.backup.RestoredSlots;
 import io.paxos.internal.simulation.world.SimulatedDisk;
-import io.paxos.journal.SurvivingLog;
+import io.paxos.internal.snapshot.SnapshotSource;
+import io.paxos.internal.storage.DirectoryTree;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Founding;
-import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
-import io.paxos.snapshot.SnapshotSource;
-import io.paxos.storage.DirectoryTree;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Map;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.time.ClockComparison;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.simulation.client.SimulatedClients;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.WallClocks;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
 import io.paxos.simulation.FaultClass;
 import java.util.List;
 import java.util.function.BooleanSupplier;

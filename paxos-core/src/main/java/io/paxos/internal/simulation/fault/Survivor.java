@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
-import io.paxos.hostlog.HostLog;
+import io.paxos.internal.hostlog.HostLog;
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.internal.simulation.world.SimulatedDisk;
-import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import java.util.Map;
 import java.util.SplittableRandom;

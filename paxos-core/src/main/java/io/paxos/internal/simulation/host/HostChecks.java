@@ -5,16 +5,16 @@ import io.paxos.internal.host.agent.HostPorts;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.GroupRecord.Phase;
 import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.SurvivingLog;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.GroupName;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SimulatedDisk;
-import io.paxos.journal.JournalInspection;
-import io.paxos.journal.SurvivingLog;
-import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
-import io.paxos.model.GroupName;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
 import io.paxos.simulation.property.Judges;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -182,7 +182,7 @@ public final class HostChecks {
 
     /** Returns the group in which a replica starts, or null after a violation. */
     @Nullable
-    SimulatedGroup<?, ?, ?> onStart(HostPorts.ReplicaStart start, JournalInspection.Owner owner) {
+    SimulatedGroup<?, ?, ?> onStart(HostPorts.ReplicaStart start, InspectedJournal.Owner owner) {
         SimulatedGroup<?, ?, ?> group = groups.get(start.founding());
         Founding restored = restoredFoundings.get(start.founding());
         if (group == null && restored != null) {

@@ -15,7 +15,13 @@ import io.paxos.internal.host.placement.PlacementPlanner;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.internal.host.placement.PlannedHost;
 import io.paxos.internal.host.relay.RelaySettings;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.GroupName;
 import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.session.SessionOpening;
 import io.paxos.internal.simulation.bank.KeyHistories;
 import io.paxos.internal.simulation.client.OperationPayload;
 import io.paxos.internal.simulation.node.SimulatedNode;
@@ -26,14 +32,8 @@ import io.paxos.internal.simulation.world.RunOverrides;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.internal.simulation.world.WallClocks;
-import io.paxos.message.FrameCodec;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
 import io.paxos.model.Entry;
-import io.paxos.model.Founding;
-import io.paxos.model.GroupName;
 import io.paxos.model.NodeId;
-import io.paxos.session.SessionOpening;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.property.ClientsSeeOneOrder;
@@ -369,7 +369,7 @@ public final class HostCluster {
     }
 
     int frameVersion() {
-        return looksOlder ? FrameCodec.RELEASE_VERSION - 1 : FrameCodec.VERSION_MAX;
+        return looksOlder ? FrameFormat.RELEASE_VERSION - 1 : FrameFormat.VERSION_MAX;
     }
 
     /** Sets whether the hosts look to each other like those of release 0.4.0. The end of the faults resets it. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.host;
 
-import io.paxos.hostlog.HostLog;
+import io.paxos.internal.hostlog.HostLog;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.simulation.FaultClass;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.host;
 
-import io.paxos.hostlog.HostLogScan;
 import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.hostlog.HostLogScan;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.simulation.fault.FaultScheduler;
 import io.paxos.internal.simulation.node.SimulatedNode;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.host;
 
-import io.paxos.hostlog.HostLogOptions;
+import io.paxos.internal.hostlog.HostLogOptions;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 

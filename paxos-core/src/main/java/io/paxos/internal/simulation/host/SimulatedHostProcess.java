@@ -13,6 +13,8 @@ import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementCommand;
 import io.paxos.internal.host.relay.RelayMachine;
 import io.paxos.internal.host.relay.RelayTarget;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.journal.SurvivingLog;
 import io.paxos.internal.node.time.CommitClock;
 import io.paxos.internal.simulation.node.ProcessParts;
 import io.paxos.internal.simulation.node.SimulatedNode;
@@ -20,8 +22,6 @@ import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.internal.simulation.world.WallClocks;
-import io.paxos.journal.JournalInspection;
-import io.paxos.journal.SurvivingLog;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.FaultClass;
 import java.io.IOException;
@@ -265,7 +265,7 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
     public SimulatedHostedNode start(HostPorts.ReplicaStart start, ReplicaParts parts) throws IOException {
         var unused = host.storage().disarm(); // A failure before this point has already ended the work.
         SimulatedDisk directory = host.storage().directory(start.directory());
-        JournalInspection.Owner owner = SurvivingLog.ownerOf(directory);
+        InspectedJournal.Owner owner = SurvivingLog.ownerOf(directory);
         SimulatedGroup<?, ?, ?> group = cluster.checks().onStart(start, owner);
         if (group == null) {
             throw new IOException("the founding is unknown");

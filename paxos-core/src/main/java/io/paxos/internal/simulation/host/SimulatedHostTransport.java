@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.host;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
@@ -81,7 +81,7 @@ public final class SimulatedHostTransport implements Transport {
         cluster.placementGroup()
                 .network()
                 .carryBetweenHosts(
-                        placementNode, to.placementNode(), FrameCodec.encodedLength(frame), () -> to.onArrival(frame));
+                        placementNode, to.placementNode(), FrameFormat.encodedLength(frame), () -> to.onArrival(frame));
     }
 
     void loseBeatsTo(Set<NodeId> peers) {
@@ -106,7 +106,7 @@ public final class SimulatedHostTransport implements Transport {
     public int frameVersion(NodeId peer) {
         SimulatedHostProcess other = cluster.host(peer).process();
         return isOld || (other != null && other.transport().isOld)
-                ? FrameCodec.HOST_VERSION - 1
+                ? FrameFormat.HOST_VERSION - 1
                 : cluster.frameVersion();
     }
 
@@ -155,8 +155,8 @@ public final class SimulatedHostTransport implements Transport {
 
     private static List<Frame> throughBundle(List<Frame> frames) {
         ByteBuffer bytes = ByteBuffer.allocate(
-                frames.stream().mapToInt(FrameCodec::encodedLength).sum());
-        FrameCodec.encodeBundle(frames, bytes);
-        return FrameCodec.decodeBundle(bytes.flip());
+                frames.stream().mapToInt(FrameFormat::encodedLength).sum());
+        FrameFormat.encodeBundle(frames, bytes);
+        return FrameFormat.decodeBundle(bytes.flip());
     }
 }

@@ -2,7 +2,7 @@
 package io.paxos.internal.simulation.machine;
 
 import io.paxos.StateMachine;
-import io.paxos.model.BytesPreview;
+import io.paxos.internal.model.BytesPreview;
 import io.paxos.simulation.Workload;
 import io.paxos.simulation.check.Model;
 import io.paxos.typed.Codec;

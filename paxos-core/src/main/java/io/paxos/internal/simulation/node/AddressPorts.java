@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
+import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.node.driver.PeerPorts;
 import io.paxos.internal.simulation.world.AddressBook;
 import io.paxos.internal.simulation.world.SimulatedNetwork;
 import io.paxos.internal.simulation.world.SimulatedTransport;
-import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
+import io.paxos.internal.model.DurableRecord;
 import io.paxos.internal.node.work.SnapshotTask;
 import io.paxos.internal.simulation.world.SimulatedDisk;
-import io.paxos.model.DurableRecord;
 import java.util.List;
 
 /** Selects a step of a node's snapshot work, after which the node crashes. Tests use it to try every such point. */

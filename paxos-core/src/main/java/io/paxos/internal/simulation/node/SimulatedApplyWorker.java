@@ -2,6 +2,7 @@
 package io.paxos.internal.simulation.node;
 
 import io.paxos.internal.base.admission.AgreedReleaseException;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.ApplyTask;
@@ -12,7 +13,6 @@ import io.paxos.internal.simulation.world.FaultyCall;
 import io.paxos.internal.simulation.world.SharedHardware;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SnapshotCounters;
-import io.paxos.model.Proposal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;

@@ -2,6 +2,7 @@
 package io.paxos.internal.simulation.node;
 
 import io.paxos.internal.host.link.HostTicks;
+import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.node.work.DriverInput;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeTicks;
@@ -9,7 +10,6 @@ import io.paxos.internal.simulation.host.SimulatedHostThreads;
 import io.paxos.internal.simulation.world.RunConfig;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
@@ -120,7 +120,7 @@ final class SimulatedInbox implements Transport.Receiver, HostTicks.TimedTask {
 
     @Override
     public void receive(Frame frame) {
-        admit(frame, FrameCodec.encodedLength(frame));
+        admit(frame, FrameFormat.encodedLength(frame));
     }
 
     long frameBytes() {

@@ -2,13 +2,13 @@
 package io.paxos.internal.simulation.node;
 
 import io.paxos.internal.base.ThrowingRunnable;
+import io.paxos.internal.journal.Journal;
+import io.paxos.internal.model.DurableRecord;
 import io.paxos.internal.node.driver.JournalRead;
 import io.paxos.internal.node.work.DriverInput;
 import io.paxos.internal.node.work.JournalTasks;
 import io.paxos.internal.node.work.JournalWrite;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.journal.Journal;
-import io.paxos.model.DurableRecord;
 import io.paxos.simulation.trace.TraceEvent;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Skip;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.EffectExecutor.StepObserver;
 import io.paxos.internal.node.driver.PeerPorts;
@@ -10,9 +13,6 @@ import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SimulatedTransport;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.message.Skip;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.trace.TraceEvent;
@@ -66,11 +66,11 @@ final class SimulatedPorts implements DriverPorts {
     @Override
     public int frameVersion(NodeId peer) {
         if (node.runsOldRelease() || cluster.node(peer).runsOldRelease()) {
-            return FrameCodec.MEMBERSHIP_VERSION - 1;
+            return FrameFormat.MEMBERSHIP_VERSION - 1;
         }
         return cluster.upgrades().hasOldLibrary(node.id()) || cluster.upgrades().hasOldLibrary(peer)
-                ? FrameCodec.RELEASE_VERSION - 1
-                : FrameCodec.VERSION_MAX;
+                ? FrameFormat.RELEASE_VERSION - 1
+                : FrameFormat.VERSION_MAX;
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.paxos.internal.simulation.node;
 
 import io.paxos.StateMachine;
 import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.model.NodeId;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.PreparedRestore;
 import io.paxos.internal.node.work.SharedLimits;
 import io.paxos.internal.node.work.SnapshotTask;
@@ -8,8 +9,7 @@ import io.paxos.internal.node.work.SnapshotTasks;
 import io.paxos.internal.node.work.StateWrite;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SnapshotCounters;
-import io.paxos.model.SnapshotId;
-import io.paxos.snapshot.SnapshotException;
+import io.paxos.internal.snapshot.SnapshotException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@
 package io.paxos.internal.simulation.node;
 
 import io.paxos.internal.base.FieldBuffer;
-import io.paxos.model.CommitTimes;
+import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.model.Value;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
-import io.paxos.model.Value;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

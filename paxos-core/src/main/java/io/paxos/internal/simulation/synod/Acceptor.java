@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.synod;
 
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.simulation.synod.Effects.Envelope;
 import io.paxos.internal.simulation.synod.SynodMessage.Accept;
 import io.paxos.internal.simulation.synod.SynodMessage.Accepted;
 import io.paxos.internal.simulation.synod.SynodMessage.Prepare;
 import io.paxos.internal.simulation.synod.SynodMessage.Promise;
 import io.paxos.internal.simulation.synod.SynodMessage.Rejected;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import java.util.List;
 

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.synod;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.simulation.synod.Effects.Envelope;
 import io.paxos.internal.simulation.synod.SynodMessage.Accept;
 import io.paxos.internal.simulation.synod.SynodMessage.Accepted;
 import io.paxos.internal.simulation.synod.SynodMessage.Chosen;
 import io.paxos.internal.simulation.synod.SynodMessage.Promise;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.Value;
-import io.paxos.model.VoterSet;
 
 /**
  * One member of Fast Paxos (Lamport, 2006), built on the classic {@link Member}. The lowest ballot is fast. It needs

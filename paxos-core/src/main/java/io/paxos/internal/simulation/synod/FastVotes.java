@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.synod;
 
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Value;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.QuorumSystem;
-import io.paxos.model.Value;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,6 +3,9 @@ package io.paxos.internal.simulation.synod;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.simulation.synod.Proposer.Phase;
 import io.paxos.internal.simulation.synod.SynodMessage.Accept;
 import io.paxos.internal.simulation.synod.SynodMessage.Accepted;
@@ -10,10 +13,7 @@ import io.paxos.internal.simulation.synod.SynodMessage.Chosen;
 import io.paxos.internal.simulation.synod.SynodMessage.Prepare;
 import io.paxos.internal.simulation.synod.SynodMessage.Promise;
 import io.paxos.internal.simulation.synod.SynodMessage.Rejected;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.Value;
 import org.jspecify.annotations.Nullable;
 
 /**

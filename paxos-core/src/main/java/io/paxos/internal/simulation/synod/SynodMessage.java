@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.synod;
 
-import io.paxos.model.Ballot;
-import io.paxos.model.Value;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Value;
 import org.jspecify.annotations.Nullable;
 
 /** The messages of single-decree Paxos. Every answer names the ballot of its request, so late answers are harmless. */

@@ -3,8 +3,8 @@ package io.paxos.internal.simulation.synod;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
-import io.paxos.model.Ballot;
-import io.paxos.model.Value;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Value;
 
 /**
  * An acceptor's vote for a value at a ballot.

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.world;
 
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.node.driver.PeerPorts;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.node.driver.member.MembershipEdits.Edit;
 import io.paxos.internal.simulation.fault.IntendedChange;
 import io.paxos.internal.simulation.node.AddressPorts;
 import io.paxos.internal.simulation.node.SimulatedNode;
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.HashMap;

@@ -2,9 +2,9 @@
 package io.paxos.internal.simulation.world;
 
 import io.paxos.StateMachine;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.simulation.client.FencingTokens;
 import io.paxos.internal.simulation.machine.ReferenceMachine;
-import io.paxos.model.MembershipHistory;
 import io.paxos.simulation.property.Judges;
 import io.paxos.simulation.property.QuorumObserver;
 import io.paxos.simulation.trace.Trace;

@@ -2,6 +2,7 @@
 package io.paxos.internal.simulation.world;
 
 import io.paxos.internal.group.exchange.ExchangeLimits;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.member.PreferredLeaders;
 import io.paxos.internal.node.driver.read.LogRetention;
@@ -13,7 +14,6 @@ import io.paxos.internal.simulation.fault.FaultDraws;
 import io.paxos.internal.simulation.host.HostCluster;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
-import io.paxos.model.VoterSet;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.FaultPlan;
 import io.paxos.simulation.SimulationOptions;

@@ -2,6 +2,10 @@
 package io.paxos.internal.simulation.world;
 
 import io.paxos.StateMachine;
+import io.paxos.internal.journal.JournalOptions;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.simulation.bank.KeyHistories;
 import io.paxos.internal.simulation.bank.KeyedCommand;
@@ -10,12 +14,8 @@ import io.paxos.internal.simulation.client.StoreChecks;
 import io.paxos.internal.simulation.fault.LossBudget;
 import io.paxos.internal.simulation.host.HostNetwork;
 import io.paxos.internal.simulation.node.SimulatedNode;
-import io.paxos.journal.JournalOptions;
 import io.paxos.model.ClusterId;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.trace.TraceEvent;

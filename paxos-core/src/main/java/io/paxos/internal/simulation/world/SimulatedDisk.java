@@ -3,8 +3,8 @@ package io.paxos.internal.simulation.world;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.storage.Storage;
-import io.paxos.storage.StorageFile;
+import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageFile;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.world;
 
+import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.simulation.fault.PieceCorruption;
 import io.paxos.internal.simulation.host.HostNetwork;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.trace.TraceEvent;
 import io.paxos.simulation.trace.TraceEvent.Loss;
@@ -260,7 +260,7 @@ public final class SimulatedNetwork {
             carried = encodeAndDecode(carried);
             bytes = buffer.limit();
         } else {
-            bytes = FrameCodec.encodedLength(carried);
+            bytes = FrameFormat.encodedLength(carried);
         }
         long id = ++lastFrameId;
         recorder.dispatch(
@@ -304,14 +304,14 @@ public final class SimulatedNetwork {
 
     /** Encodes and decodes a frame, as two processes would. */
     private Frame encodeAndDecode(Frame frame) {
-        int length = FrameCodec.encodedLength(frame);
+        int length = FrameFormat.encodedLength(frame);
         if (length > buffer.capacity()) {
             buffer = ByteBuffer.allocate(2 * length);
         }
-        FrameCodec.encode(frame, buffer.clear());
+        FrameFormat.encode(frame, buffer.clear());
         buffer.flip();
-        Frame decoded = FrameCodec.decode(buffer);
-        recorder.addToFingerprint(buffer.getInt(FrameCodec.HEADER_BYTES - Integer.BYTES));
+        Frame decoded = FrameFormat.decode(buffer);
+        recorder.addToFingerprint(buffer.getInt(FrameFormat.HEADER_BYTES - Integer.BYTES));
         return decoded;
     }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.world;
 
-import io.paxos.snapshot.StoreArchive;
-import io.paxos.storage.DirectoryTree;
-import io.paxos.storage.StorageFile;
+import io.paxos.internal.snapshot.StoreArchive;
+import io.paxos.internal.storage.DirectoryTree;
+import io.paxos.internal.storage.StorageFile;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.world;
 
+import io.paxos.internal.message.Skip;
 import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.simulation.node.SimulatedNode;
-import io.paxos.message.Skip;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 

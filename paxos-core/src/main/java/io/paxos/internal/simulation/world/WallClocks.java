@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.world;
 
+import io.paxos.internal.model.CommitTimes;
 import io.paxos.internal.node.time.CommitClock;
 import io.paxos.internal.node.time.TimeSettings;
 import io.paxos.internal.node.time.TimeSource;
 import io.paxos.internal.simulation.fault.FaultScheduler;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.model.ClusterId;
-import io.paxos.model.CommitTimes;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import io.paxos.Accounts;
 import io.paxos.Internals;
 import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
-import io.paxos.model.CommitTimes;
+import io.paxos.internal.model.CommitTimes;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import io.paxos.testing.TestHostCluster;

@@ -12,7 +12,7 @@ import io.paxos.internal.node.driver.read.LogAccount;
 import io.paxos.internal.node.work.VolumeShare;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.simulation.world.SimulatedDisk;
-import io.paxos.storage.SmallFiles;
+import io.paxos.internal.storage.SmallFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -2,6 +2,9 @@
 package io.paxos.internal.host.agent;
 
 import io.paxos.internal.host.placement.ReplicaHolds;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.HoldName;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.driver.DiskStatus;
 import io.paxos.internal.node.driver.DriverStatus;
@@ -11,12 +14,9 @@ import io.paxos.internal.node.driver.read.LogAccount;
 import io.paxos.internal.node.driver.read.LogStatus;
 import io.paxos.internal.node.driver.state.SnapshotStatus;
 import io.paxos.internal.protocol.ReplicaStatus;
-import io.paxos.model.Ballot;
 import io.paxos.model.FoundingId;
-import io.paxos.model.HoldName;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -15,12 +15,12 @@ import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementCommand;
 import io.paxos.internal.host.placement.Report;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.driver.DriverStatus;
-import io.paxos.journal.JournalInspection;
-import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Founding;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;
@@ -81,7 +81,7 @@ class HostReportsTest {
 
     private void addReplica(int group, DriverStatus status) {
         Founding founding = placement.groups().get(group).log().founding();
-        var owner = new JournalInspection.Owner(CLUSTER, SELF, 1, founding, true, false, 1, 1, null);
+        var owner = new InspectedJournal.Owner(CLUSTER, SELF, 1, founding, true, false, 1, 1, null);
         var directory =
                 new ReplicaDirectory(group, assignment(placement, group, 1).revision(), owner, "");
         // The start of an activated directory needs no files.

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.agent;
 
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.member.MemberReleases;
 import io.paxos.internal.node.driver.member.MembersView;
 import io.paxos.internal.protocol.MemberProgress;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;

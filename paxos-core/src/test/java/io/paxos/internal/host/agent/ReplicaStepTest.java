@@ -16,14 +16,14 @@ import static io.paxos.internal.host.placement.Placements.settled;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.host.placement.Placement;
-import io.paxos.journal.JournalInspection;
+import io.paxos.internal.journal.InspectedJournal;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +37,7 @@ class ReplicaStepTest {
     private static ReplicaStep step(Placement known, int host, int group, long assignment, Founding founding) {
         var self = new MemberId(n(host), new Incarnation(host));
         MembershipHistory history = founding == null ? null : new MembershipHistory(1, 9, MOVED, 9, null);
-        var owner = new JournalInspection.Owner(
+        var owner = new InspectedJournal.Owner(
                 new ClusterId("c"), self, 1, founding, founding != null, false, 1, 1, null, history);
         return ReplicaStep.next(known, n(host), group, new ReplicaDirectory(group, assignment, owner, ""));
     }

@@ -4,12 +4,12 @@ package io.paxos.internal.host.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.paxos.internal.message.Claim;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Claim;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.Incarnation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

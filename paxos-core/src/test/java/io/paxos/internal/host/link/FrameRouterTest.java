@@ -4,10 +4,10 @@ package io.paxos.internal.host.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import org.junit.jupiter.api.Test;

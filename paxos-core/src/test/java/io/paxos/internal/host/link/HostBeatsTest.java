@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Claim;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Claim;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.model.Ballot;
-import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
@@ -64,7 +64,7 @@ class HostBeatsTest {
 
         @Override
         public int frameVersion(NodeId peer) {
-            return FrameCodec.VERSION_MAX;
+            return FrameFormat.VERSION_MAX;
         }
 
         @Override

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.base.jvm.Pass;
 import io.paxos.internal.host.HostParts;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;

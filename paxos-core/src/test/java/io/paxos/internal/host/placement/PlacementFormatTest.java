@@ -17,10 +17,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.build.GoldenFile;
-import io.paxos.model.Ballot;
-import io.paxos.model.CorruptValueException;
-import io.paxos.model.Founding;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.CorruptValueException;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.model.MemberId;
 import java.io.IOException;
 import java.util.Arrays;

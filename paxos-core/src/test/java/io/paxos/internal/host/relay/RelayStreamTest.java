@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.host.relay.RelayMessage.Answer;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Value;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.message.Message;
-import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

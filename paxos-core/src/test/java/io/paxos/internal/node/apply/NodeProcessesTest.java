@@ -3,7 +3,7 @@ package io.paxos.internal.node.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
 import io.paxos.model.SessionId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

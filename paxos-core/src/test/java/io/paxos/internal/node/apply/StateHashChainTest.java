@@ -4,7 +4,7 @@ package io.paxos.internal.node.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.paxos.session.SessionTable;
+import io.paxos.internal.session.SessionTable;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,10 @@ package io.paxos.internal.node.callback;
 import io.paxos.schedules.Schedules;
 import io.paxos.schedules.StrictWaits;
 
-/** Races of {@link TakeoverPool} and {@link PoolShare}. The watchdog checks only at the end, so it hides no lost wake-up. */
+/**
+ * Races of {@link TakeoverPool} and {@link PoolShare}. The watchdog checks only at the end, so it hides no lost
+ * wake-up.
+ */
 public enum CallbackRaces implements Runnable {
     CALLBACKS_RUN_DESPITE_CLOSE {
         @Override

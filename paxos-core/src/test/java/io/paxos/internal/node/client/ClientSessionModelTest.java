@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.Effort;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.protocol.Replica;
-import io.paxos.model.Command;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.base.GroupRange;
-import io.paxos.model.Command;
-import io.paxos.model.Decline;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Decline;
+import io.paxos.internal.session.SessionResult;
+import io.paxos.internal.session.SessionResult.Status;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionResult;
-import io.paxos.session.SessionResult.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

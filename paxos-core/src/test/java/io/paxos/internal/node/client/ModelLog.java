@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.client;
 
-import io.paxos.model.Command;
-import io.paxos.model.Decline;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Decline;
+import io.paxos.internal.session.SessionOpening;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionOpening;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

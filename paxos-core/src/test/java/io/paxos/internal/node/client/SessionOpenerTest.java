@@ -4,8 +4,8 @@ package io.paxos.internal.node.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.paxos.internal.session.SessionUser;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionUser;
 import org.junit.jupiter.api.Test;
 
 class SessionOpenerTest {

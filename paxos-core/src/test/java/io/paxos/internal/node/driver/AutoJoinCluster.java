@@ -2,6 +2,9 @@
 package io.paxos.internal.node.driver;
 
 import io.paxos.internal.base.health.Problem;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.protocol.Notice;
@@ -9,10 +12,7 @@ import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import java.util.ArrayList;

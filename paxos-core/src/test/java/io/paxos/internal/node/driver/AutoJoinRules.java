@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.AutoJoinCluster.Pod;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.model.FoundingId;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;

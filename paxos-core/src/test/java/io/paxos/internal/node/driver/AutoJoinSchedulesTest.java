@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message;
 import io.paxos.internal.node.driver.AutoJoinCluster.Pod;
 import io.paxos.internal.protocol.ReplicaStatus;
-import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;

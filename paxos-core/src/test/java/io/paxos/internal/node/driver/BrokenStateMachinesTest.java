@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
 import io.paxos.model.Position;
-import io.paxos.model.SlotRange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message;
 import io.paxos.internal.protocol.ReplicaStatus.Role;
-import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;

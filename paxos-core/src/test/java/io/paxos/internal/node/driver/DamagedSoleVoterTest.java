@@ -4,12 +4,12 @@ package io.paxos.internal.node.driver;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.protocol.ProtocolLimits;
-import io.paxos.model.DurableState;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
-import io.paxos.model.SlotRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;

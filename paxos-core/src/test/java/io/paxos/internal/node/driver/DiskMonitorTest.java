@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.DurableRecord;
 import io.paxos.internal.protocol.ProtocolLimits;
-import io.paxos.model.DurableRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.paxos.internal.node.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.Ballot;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -4,9 +4,9 @@ package io.paxos.internal.node.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;

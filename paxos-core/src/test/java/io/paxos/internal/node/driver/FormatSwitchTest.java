@@ -3,7 +3,7 @@ package io.paxos.internal.node.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.message.FrameCodec;
+import io.paxos.internal.message.FrameFormat;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +25,8 @@ class FormatSwitchTest {
 
     private void connect(TurnedNode node) {
         node.frameVersions = peer -> isOld(peer) || isOld(node.self.node())
-                ? FrameCodec.NEW_FORMATS_VERSION - 1
-                : FrameCodec.NEW_FORMATS_VERSION;
+                ? FrameFormat.NEW_FORMATS_VERSION - 1
+                : FrameFormat.NEW_FORMATS_VERSION;
         node.reachable = peer -> !cluster.down.contains(peer.number());
         node.driver.formats().connect(node.apply::usesNewFormats, null);
     }

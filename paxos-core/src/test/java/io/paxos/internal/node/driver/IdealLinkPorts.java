@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
-import io.paxos.message.FrameCodec;
+import io.paxos.internal.message.FrameFormat;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.Map;
@@ -12,7 +12,7 @@ public interface IdealLinkPorts extends DriverPorts {
 
     @Override
     default int frameVersion(NodeId node) {
-        return FrameCodec.VERSION_MAX;
+        return FrameFormat.VERSION_MAX;
     }
 
     @Override

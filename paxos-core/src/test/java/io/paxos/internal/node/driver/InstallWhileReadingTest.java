@@ -6,17 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.InstallResult;
 import io.paxos.internal.node.apply.NodeProcesses;
 import io.paxos.internal.node.apply.RestorePoint;
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
-import io.paxos.model.SnapshotId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.InstallResult;
 import io.paxos.internal.node.apply.NodeProcesses;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.read.LoadTracker;
-import io.paxos.message.Message;
-import io.paxos.model.DurableState;
-import io.paxos.model.SnapshotId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,15 +3,15 @@ package io.paxos.internal.node.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.node.work.HeldWork;
 import io.paxos.internal.node.work.SnapshotTask;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Message.SnapshotPiece;
-import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.InstallResult;
 import io.paxos.internal.node.apply.NodeProcesses;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.client.CommandOutcome;
-import io.paxos.model.SnapshotId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,12 +4,12 @@ package io.paxos.internal.node.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.apply.RestorePoint;
-import io.paxos.model.Batch;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

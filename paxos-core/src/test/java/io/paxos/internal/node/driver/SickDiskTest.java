@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.Notice.TransferFinished;
 import io.paxos.internal.protocol.Notice.TransferFinished.Result;
 import io.paxos.internal.protocol.ReplicaStatus.Role;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

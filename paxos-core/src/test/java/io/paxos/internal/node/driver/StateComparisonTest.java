@@ -7,17 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.ComparisonAnswer;
+import io.paxos.internal.message.Message.ComparisonOrder;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.node.driver.state.SnapshotOptions;
 import io.paxos.internal.node.driver.state.StateComparison;
 import io.paxos.internal.node.driver.state.StateDifference;
 import io.paxos.internal.node.driver.state.StateDifference.Subject;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.message.Message.ComparisonAnswer;
-import io.paxos.message.Message.ComparisonOrder;
+import io.paxos.internal.storage.SmallFiles;
 import io.paxos.model.NodeId;
-import io.paxos.storage.SmallFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -333,7 +333,7 @@ class StateComparisonTest {
         cluster = new TurnedCluster(4);
         cluster.makeWitness(4);
         cluster.nodes.forEach(node -> node.frameVersions = peer ->
-                peer.number() == 3 || node == cluster.node(3) ? FrameCodec.RELEASE_VERSION : FrameCodec.VERSION_MAX);
+                peer.number() == 3 || node == cluster.node(3) ? FrameFormat.RELEASE_VERSION : FrameFormat.VERSION_MAX);
         start("a", "b", "c", "d");
         awaitComparison();
         sent.clear();

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message;
 import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
 import io.paxos.model.FoundingId;
 import java.util.List;
 import java.util.Set;

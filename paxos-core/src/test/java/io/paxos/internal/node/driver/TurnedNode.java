@@ -3,6 +3,14 @@ package io.paxos.internal.node.driver;
 
 import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.admission.ReleaseMemory;
+import io.paxos.internal.journal.MemoryStorage;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.Appliers;
 import io.paxos.internal.node.apply.ApplyTask;
@@ -26,20 +34,12 @@ import io.paxos.internal.node.work.ScriptedJournal;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.StartMode;
-import io.paxos.journal.MemoryStorage;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.model.DurableState;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import io.paxos.model.SnapshotId;
 import io.paxos.transport.Peer;
 import java.io.DataInput;
 import java.io.IOException;
@@ -95,7 +95,7 @@ public final class TurnedNode implements IdealLinkPorts {
     UnaryOperator<byte[]> machine = command -> ("done " + text(command)).getBytes(StandardCharsets.UTF_8);
 
     /** The frame version that the transport reports for a peer. */
-    public ToIntFunction<NodeId> frameVersions = peer -> FrameCodec.VERSION_MAX;
+    public ToIntFunction<NodeId> frameVersions = peer -> FrameFormat.VERSION_MAX;
 
     public Predicate<NodeId> reachable = peer -> true;
     public List<Peer> peers = List.of();

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message;
 import io.paxos.internal.node.client.CommandOutcome;
-import io.paxos.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.paxos.build.GoldenFile;
-import io.paxos.storage.Crc32c;
+import io.paxos.internal.storage.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;

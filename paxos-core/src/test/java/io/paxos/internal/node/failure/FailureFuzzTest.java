@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.paxos.message.Skip;
-import io.paxos.model.Command;
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.storage.Crc32c;
 import io.paxos.model.SessionId;
-import io.paxos.storage.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

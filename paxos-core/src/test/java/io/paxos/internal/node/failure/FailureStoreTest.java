@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Skip;
 import io.paxos.internal.simulation.world.SimulatedDisk;
-import io.paxos.message.Skip;
+import io.paxos.internal.storage.SmallFiles;
 import io.paxos.model.Position;
-import io.paxos.storage.SmallFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;

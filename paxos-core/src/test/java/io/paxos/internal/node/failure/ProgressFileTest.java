@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.simulation.world.SimulatedDisk;
-import io.paxos.message.Skip;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.storage.StorageFile;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.StorageFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

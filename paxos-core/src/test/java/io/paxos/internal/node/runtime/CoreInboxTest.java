@@ -6,20 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.host.HostParts;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.CountedMemory;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.SoleVoter;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.model.CountedMemory;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +32,7 @@ class CoreInboxTest {
     private final HostParts host = new HostParts();
     private final HostParts.Load load = new HostParts.Load();
     private final CoreInbox inbox =
-            new CoreInbox(host.newReplica(load), 3L * FrameCodec.encodedLength(FRAME), false, stop, message -> {});
+            new CoreInbox(host.newReplica(load), 3L * FrameFormat.encodedLength(FRAME), false, stop, message -> {});
 
     @Test
     void everyInputEndsTheSkippingOfTicks() {

@@ -10,12 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.RecordLog;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
 import io.paxos.internal.node.runtime.FaultyParts.Place;
-import io.paxos.model.SlotRange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.BlockingQueue;

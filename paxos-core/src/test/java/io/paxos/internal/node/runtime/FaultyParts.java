@@ -2,6 +2,10 @@
 package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.group.GroupRules;
+import io.paxos.internal.journal.MemoryStorage;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.CapturedState;
 import io.paxos.internal.node.driver.DiskStatus;
@@ -14,13 +18,9 @@ import io.paxos.internal.node.work.ScriptedJournal;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.journal.MemoryStorage;
 import io.paxos.message.Frame;
-import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

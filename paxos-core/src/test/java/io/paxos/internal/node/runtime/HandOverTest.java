@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.DiskStatus;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
-import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ package io.paxos.internal.node.runtime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.paxos.storage.ResourceShortageException;
+import io.paxos.internal.storage.ResourceShortageException;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

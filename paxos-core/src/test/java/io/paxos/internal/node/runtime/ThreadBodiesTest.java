@@ -3,6 +3,8 @@ package io.paxos.internal.node.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.journal.Journal;
+import io.paxos.internal.model.DurableRecord;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.runtime.report.NodeClock;
 import io.paxos.internal.node.runtime.report.NodeInstruments;
@@ -13,8 +15,6 @@ import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.SoleVoter;
 import io.paxos.internal.node.work.TaskApplier;
 import io.paxos.internal.node.work.VolumeShare;
-import io.paxos.journal.Journal;
-import io.paxos.model.DurableRecord;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.message.Message;
+import io.paxos.internal.message.Message;
 import io.paxos.model.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.journal.Journal;
+import io.paxos.internal.model.DurableRecord;
 import io.paxos.internal.node.client.CommandOutcome;
-import io.paxos.journal.Journal;
-import io.paxos.model.DurableRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.LongStream;

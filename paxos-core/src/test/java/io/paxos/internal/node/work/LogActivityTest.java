@@ -3,7 +3,7 @@ package io.paxos.internal.node.work;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.snapshot.WriteThrottle;
+import io.paxos.internal.snapshot.WriteThrottle;
 import org.junit.jupiter.api.Test;
 
 class LogActivityTest {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
+import io.paxos.internal.journal.MemoryStorage;
 import io.paxos.internal.node.apply.SnapshotFiles;
 import io.paxos.internal.node.driver.read.LogRetention;
-import io.paxos.journal.MemoryStorage;
+import io.paxos.internal.snapshot.SnapshotStore;
 import io.paxos.model.Entry;
-import io.paxos.snapshot.SnapshotStore;
 
 /** Creates the snapshot worker of a state in memory, without the rest of a node. */
 public final class MemorySnapshotTasks {

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.internal.host.placement.Placements;
+import io.paxos.internal.journal.JournalException;
+import io.paxos.internal.journal.MemoryStorage;
+import io.paxos.internal.journal.SurvivingLog;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.work.NodeStart.Intent;
 import io.paxos.internal.node.work.NodeStart.Preparation;
-import io.paxos.journal.JournalException;
-import io.paxos.journal.MemoryStorage;
-import io.paxos.journal.SurvivingLog;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.work;
 
-import io.paxos.hostlog.HostLog;
 import io.paxos.internal.base.ThrowingRunnable;
+import io.paxos.internal.hostlog.HostLog;
+import io.paxos.internal.journal.Journal;
+import io.paxos.internal.journal.JournalDamage;
+import io.paxos.internal.journal.JournalSpace;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.driver.RecordLog;
-import io.paxos.journal.Journal;
-import io.paxos.journal.JournalDamage;
-import io.paxos.journal.JournalSpace;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,6 +3,15 @@ package io.paxos.internal.node.work;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.journal.MemoryStorage;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.Appliers;
 import io.paxos.internal.node.apply.ApplyTask;
@@ -23,23 +32,14 @@ import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.journal.MemoryStorage;
+import io.paxos.internal.storage.Storage;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
-import io.paxos.model.FoundingPlan;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
 import io.paxos.model.SessionId;
-import io.paxos.storage.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -174,7 +174,7 @@ public final class SoleVoter implements IdealLinkPorts, Application {
 
     @Override
     public int frameVersion(NodeId node) {
-        return FrameCodec.VERSION_MAX;
+        return FrameFormat.VERSION_MAX;
     }
 
     @Override

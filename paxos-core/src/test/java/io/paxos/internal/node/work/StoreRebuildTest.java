@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.SumStore;
+import io.paxos.internal.journal.MemoryStorage;
 import io.paxos.internal.node.driver.failure.SkipRequest;
 import io.paxos.internal.node.driver.state.SnapshotOptions;
 import io.paxos.internal.node.failure.ApplyFailure;
 import io.paxos.internal.node.failure.FailurePolicy;
-import io.paxos.journal.MemoryStorage;
 import io.paxos.model.Entry;
 import java.io.IOException;
 import java.nio.file.Files;

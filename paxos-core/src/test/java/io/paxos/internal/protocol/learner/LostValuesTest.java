@@ -3,7 +3,7 @@ package io.paxos.internal.protocol.learner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.model.SlotRange;
+import io.paxos.internal.model.SlotRange;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;

@@ -10,15 +10,15 @@ import static io.paxos.internal.protocol.Given.memory;
 import static io.paxos.internal.protocol.Given.slot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.protocol.Effects;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.SlotPace;
 import io.paxos.internal.protocol.Stepper;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

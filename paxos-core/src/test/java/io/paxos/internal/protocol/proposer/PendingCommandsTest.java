@@ -6,10 +6,10 @@ import static io.paxos.internal.protocol.Given.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.protocol.MessageSizes;
 import io.paxos.internal.protocol.ProtocolLimits;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
 import io.paxos.model.MemberId;
 import io.paxos.model.SessionId;
 import java.util.ArrayList;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.protocol.Given;
 import io.paxos.internal.protocol.SlotPace;
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
-import io.paxos.model.Proposal;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.transcript;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.protocol.Effects;
 import io.paxos.internal.protocol.Effects.Envelope;
 import io.paxos.internal.protocol.Event;
@@ -12,15 +18,9 @@ import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.internal.protocol.transcript.Network.Letter;
 import io.paxos.internal.protocol.transcript.Network.Selection;
-import io.paxos.message.Message;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;

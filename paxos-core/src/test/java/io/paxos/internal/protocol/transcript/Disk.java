@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.transcript;
 
-import io.paxos.model.DurableRecord;
-import io.paxos.model.DurableState;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.model.MemberId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

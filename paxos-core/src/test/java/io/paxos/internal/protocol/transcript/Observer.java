@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.transcript;
 
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.Founding;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.model.MemberId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
-import io.paxos.model.Value;
-import io.paxos.model.VoterSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 

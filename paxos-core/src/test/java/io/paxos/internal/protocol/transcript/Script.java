@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.transcript;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.transcript.Network.Letter;
 import io.paxos.internal.protocol.transcript.Network.Selection;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import io.paxos.model.QuorumSystem;
-import io.paxos.model.SlotRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

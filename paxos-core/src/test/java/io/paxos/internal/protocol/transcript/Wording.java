@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol.transcript;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.protocol.Effects.Envelope;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.model.DurableRecord;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
-import io.paxos.model.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

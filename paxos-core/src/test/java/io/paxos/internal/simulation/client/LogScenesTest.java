@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.driver.read.LogAnswer;
 import io.paxos.internal.node.driver.read.LogRead;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.internal.simulation.world.SimulatedDisk;
-import io.paxos.model.HoldName;
 import io.paxos.simulation.CounterWorkload;
 import io.paxos.simulation.FaultClass;
 import io.paxos.simulation.FaultPlan;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.fault;
 
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.simulation.client.SimulatedClients;
 import io.paxos.internal.simulation.client.SimulatedReads;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.model.Membership;
 import io.paxos.simulation.trace.TraceEvent.Harm;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.node;
 
+import io.paxos.internal.model.DurableRecord;
 import io.paxos.internal.node.work.SnapshotTask;
 import io.paxos.internal.simulation.world.SimulatedDisk;
-import io.paxos.model.DurableRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.store.StoreFlush;
-import io.paxos.model.Founding;
-import io.paxos.model.SnapshotId;
-import io.paxos.snapshot.SnapshotSource;
+import io.paxos.internal.snapshot.SnapshotSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -3,11 +3,11 @@ package io.paxos.internal.simulation.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.StateDigest;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;

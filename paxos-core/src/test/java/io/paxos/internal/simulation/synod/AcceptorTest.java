@@ -13,12 +13,12 @@ import static io.paxos.internal.simulation.synod.Given.writes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.simulation.synod.SynodMessage.Accept;
 import io.paxos.internal.simulation.synod.SynodMessage.Accepted;
 import io.paxos.internal.simulation.synod.SynodMessage.Prepare;
 import io.paxos.internal.simulation.synod.SynodMessage.Promise;
 import io.paxos.internal.simulation.synod.SynodMessage.Rejected;
-import io.paxos.model.Ballot;
 import org.junit.jupiter.api.Test;
 
 /** Checks the exact state and effects of each transition of the acceptor. */

@@ -12,10 +12,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.simulation.synod.SynodMessage.Accept;
 import io.paxos.internal.simulation.synod.SynodMessage.Accepted;
 import io.paxos.internal.simulation.synod.SynodMessage.Chosen;
-import io.paxos.model.Ballot;
 import io.paxos.model.MemberId;
 import io.paxos.model.QuorumSystem;
 import java.util.List;

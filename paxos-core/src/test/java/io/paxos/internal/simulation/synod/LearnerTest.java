@@ -14,11 +14,11 @@ import static io.paxos.internal.simulation.synod.Given.toAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.simulation.synod.SynodMessage.Accepted;
 import io.paxos.internal.simulation.synod.SynodMessage.Chosen;
-import io.paxos.model.Ballot;
-import io.paxos.model.Value;
-import io.paxos.model.VoterSet;
 import org.junit.jupiter.api.Test;
 
 /** Checks the exact state and effects of each transition of A's learner. */

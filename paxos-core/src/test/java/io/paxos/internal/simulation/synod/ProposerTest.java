@@ -15,14 +15,14 @@ import static io.paxos.internal.simulation.synod.Given.toAll;
 import static io.paxos.internal.simulation.synod.Given.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Value;
+import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.simulation.synod.Proposer.Phase;
 import io.paxos.internal.simulation.synod.SynodMessage.Accept;
 import io.paxos.internal.simulation.synod.SynodMessage.Prepare;
 import io.paxos.internal.simulation.synod.SynodMessage.Promise;
 import io.paxos.internal.simulation.synod.SynodMessage.Rejected;
-import io.paxos.model.Ballot;
-import io.paxos.model.Value;
-import io.paxos.model.VoterSet;
 import org.junit.jupiter.api.Test;
 
 /** Checks the exact state and effects of each transition of A's proposer. */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.synod;
 
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.Value;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.Value;
 
 /**
  * One member's view of a replicated write-once register. The first proposal that a quorum accepts sets the value. All

@@ -3,7 +3,7 @@ package io.paxos.internal.store.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.storage.FileTree;
+import io.paxos.internal.storage.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

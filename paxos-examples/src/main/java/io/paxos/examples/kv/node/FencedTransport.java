@@ -3,10 +3,10 @@ package io.paxos.examples.kv.node;
 
 import io.paxos.examples.kv.store.Keyspace;
 import io.paxos.internal.base.PieceLender;
+import io.paxos.internal.model.MemberAddress;
+import io.paxos.internal.model.PieceMemory;
 import io.paxos.message.Frame;
-import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
-import io.paxos.model.PieceMemory;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
 import io.paxos.transport.RestartHazard;

@@ -16,7 +16,7 @@ import io.paxos.examples.kv.redis.Refusals.Limit;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.internal.base.admission.RefusalTexts;
 import io.paxos.internal.base.jvm.Futures;
-import io.paxos.model.Decline;
+import io.paxos.internal.model.Decline;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

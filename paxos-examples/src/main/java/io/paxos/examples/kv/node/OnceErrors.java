@@ -3,7 +3,7 @@ package io.paxos.examples.kv.node;
 
 import io.paxos.examples.kv.redis.Refusals.Limit;
 import io.paxos.examples.kv.resp.RespReply;
-import io.paxos.model.Decline;
+import io.paxos.internal.model.Decline;
 
 /** The error replies to a {@link OnceCommand}. The leading error code states whether the command took effect. */
 public final class OnceErrors {

@@ -3,8 +3,8 @@ package io.paxos.examples.kv.node;
 
 import io.paxos.ClientGateway;
 import io.paxos.internal.base.Sha256;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionUser;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -36,7 +36,7 @@ public record OnceName(SessionUser user, String client, SessionId session, long 
         return SessionUser.isReserved(session) && node.sessionCensus().isForeign(user, session);
     }
 
-    /** See {@link io.paxos.session.SessionCensus#mayForward}. */
+    /** See {@link io.paxos.internal.session.SessionCensus#mayForward}. */
     boolean mayForward(ClientGateway node) {
         return node.sessionCensus().mayForward(user, session);
     }

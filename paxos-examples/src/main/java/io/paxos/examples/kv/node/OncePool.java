@@ -2,7 +2,7 @@
 package io.paxos.examples.kv.node;
 
 import io.paxos.examples.cli.DaemonThread;
-import io.paxos.session.SessionTable;
+import io.paxos.internal.session.SessionTable;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.endpoint.SessionQuota;
 import java.time.Duration;

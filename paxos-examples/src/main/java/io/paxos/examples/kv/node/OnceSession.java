@@ -2,14 +2,14 @@
 package io.paxos.examples.kv.node;
 
 import io.paxos.ClientGateway;
-import io.paxos.model.Command;
-import io.paxos.model.Decline;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Decline;
+import io.paxos.internal.session.SessionCensus;
+import io.paxos.internal.session.SessionOpening;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
+import io.paxos.internal.session.SessionTable;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionCensus;
-import io.paxos.session.SessionOpening;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
-import io.paxos.session.SessionTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

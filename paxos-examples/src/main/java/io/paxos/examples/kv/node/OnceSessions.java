@@ -2,7 +2,7 @@
 package io.paxos.examples.kv.node;
 
 import io.paxos.ClientGateway;
-import io.paxos.session.SessionTable;
+import io.paxos.internal.session.SessionTable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

@@ -7,7 +7,7 @@ import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.login.PasswordHash;
 import io.paxos.examples.login.UserRight;
 import io.paxos.examples.login.UsersFile;
-import io.paxos.session.SessionUser;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.nio.charset.StandardCharsets;

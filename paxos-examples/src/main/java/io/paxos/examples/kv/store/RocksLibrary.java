@@ -3,10 +3,10 @@ package io.paxos.examples.kv.store;
 
 import io.paxos.examples.kv.LastingFailure;
 import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.storage.PathCheck;
+import io.paxos.internal.storage.PortableFiles;
 import io.paxos.internal.store.rocksdb.RocksNative;
-import io.paxos.storage.FileStorage;
-import io.paxos.storage.PathCheck;
-import io.paxos.storage.PortableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -14,7 +14,7 @@ import io.netty.channel.ChannelOption;
 import io.paxos.NoLeaderException;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
-import io.paxos.session.SessionReceiver;
+import io.paxos.internal.session.SessionReceiver;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.internal.client.HostAddresses;

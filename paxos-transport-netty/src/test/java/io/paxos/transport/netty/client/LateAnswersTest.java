@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.paxos.Outcome;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.session.SessionResult;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Group;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Join;

@@ -71,7 +71,7 @@ class SocketCostTest {
                     new Bound(name + ", follower", ALLOCATED, follower, RANKING),
                     new Bound(
                             name, "frames between members per command", frames, "Effects.sendNow and sendAfterWrites"),
-                    new Bound(name, "bytes on a follower's wires per byte of payload", bytes, "FrameCodec and Batch"));
+                    new Bound(name, "bytes on a follower's wires per byte of payload", bytes, "FrameFormat and Batch"));
         }
     }
 

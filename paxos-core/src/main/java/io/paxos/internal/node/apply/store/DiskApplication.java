@@ -2,7 +2,7 @@
 package io.paxos.internal.node.apply.store;
 
 import io.paxos.internal.node.apply.Application;
-import io.paxos.storage.DirectoryTree;
+import io.paxos.internal.storage.DirectoryTree;
 import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

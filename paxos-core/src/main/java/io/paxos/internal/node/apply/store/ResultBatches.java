@@ -2,15 +2,15 @@
 package io.paxos.internal.node.apply.store;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.StateHashChain;
 import io.paxos.internal.node.event.EventRecord;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.node.failure.SkipTable;
-import io.paxos.message.Skip;
-import io.paxos.model.Batch;
+import io.paxos.internal.session.SessionTable;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Proposal;
-import io.paxos.session.SessionTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply.store;
 
-import io.paxos.storage.IoFailures;
+import io.paxos.internal.storage.IoFailures;
 import java.io.IOException;
 
 /** Thrown when the store of a running node fails, or contradicts the log. The node stops, and keeps the store. */

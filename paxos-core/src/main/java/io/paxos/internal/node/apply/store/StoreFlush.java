@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply.store;
 
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.LogIndex;
-import io.paxos.model.MembershipHistory;
 import org.jspecify.annotations.Nullable;
 
 /**

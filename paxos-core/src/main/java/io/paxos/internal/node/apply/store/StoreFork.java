@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply.store;
 
+import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.apply.Fork;
-import io.paxos.model.Founding;
-import io.paxos.storage.Crc32c;
-import io.paxos.storage.DirectoryTree;
-import io.paxos.storage.Storage;
-import io.paxos.storage.StorageFile;
-import io.paxos.storage.StorageIo;
+import io.paxos.internal.storage.Crc32c;
+import io.paxos.internal.storage.DirectoryTree;
+import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageFile;
+import io.paxos.internal.storage.StorageIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

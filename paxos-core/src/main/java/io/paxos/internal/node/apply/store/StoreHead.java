@@ -2,8 +2,8 @@
 package io.paxos.internal.node.apply.store;
 
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.model.Slots;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Slots;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

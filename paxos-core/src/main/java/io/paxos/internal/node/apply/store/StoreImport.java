@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.apply.store;
 
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.apply.OldClusterReplay;
 import io.paxos.internal.node.apply.SnapshotFiles;
-import io.paxos.model.Proposal;
-import io.paxos.model.SnapshotId;
-import io.paxos.snapshot.SnapshotMeta;
-import io.paxos.snapshot.SnapshotReader;
+import io.paxos.internal.snapshot.SnapshotMeta;
+import io.paxos.internal.snapshot.SnapshotReader;
 import java.io.IOException;
 
 /**

@@ -3,14 +3,14 @@ package io.paxos.internal.node.apply.store;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.node.apply.LogRules;
 import io.paxos.internal.node.event.EventRecord;
 import io.paxos.internal.node.failure.SkipCodec;
-import io.paxos.message.Skip;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
-import io.paxos.model.Proposal;
-import io.paxos.model.Value;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

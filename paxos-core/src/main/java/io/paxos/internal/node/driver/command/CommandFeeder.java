@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.command;
 
+import io.paxos.internal.message.Message.RefusalReason;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.EffectExecutor;
 import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.protocol.Backlog;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message.RefusalReason;
-import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.command;
 
+import io.paxos.internal.model.Command;
 import io.paxos.internal.protocol.Backlog;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Set;

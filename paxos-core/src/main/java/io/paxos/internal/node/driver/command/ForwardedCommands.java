@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.command;
 
+import io.paxos.internal.model.Command;
 import io.paxos.internal.protocol.Backlog;
-import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

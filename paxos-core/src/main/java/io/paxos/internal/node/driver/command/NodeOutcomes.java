@@ -3,12 +3,12 @@ package io.paxos.internal.node.driver.command;
 
 import io.paxos.internal.base.admission.RefusalCause;
 import io.paxos.internal.base.admission.RefusalTexts;
+import io.paxos.internal.message.Message.RefusalReason;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.client.CommandOutcome.Reason;
 import io.paxos.internal.node.client.CommandOutcome.Refused;
-import io.paxos.message.Message.RefusalReason;
+import io.paxos.internal.session.SessionReceiver;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionReceiver;
 
 /** The outcomes that a node reports for its own unsuccessful commands, with their texts. */
 public final class NodeOutcomes {

@@ -4,6 +4,8 @@ package io.paxos.internal.node.driver.command;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.base.admission.ReleaseCodec;
 import io.paxos.internal.base.admission.WitnessGate;
+import io.paxos.internal.message.Message.RefusalReason;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.EarlyResults;
 import io.paxos.internal.node.apply.InstallResult;
@@ -15,11 +17,9 @@ import io.paxos.internal.node.client.RetryBackoff;
 import io.paxos.internal.node.driver.TickPort;
 import io.paxos.internal.node.driver.member.MemberReleases;
 import io.paxos.internal.protocol.Backlog;
-import io.paxos.message.Message.RefusalReason;
-import io.paxos.model.Command;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionResult;
 import java.util.List;
 
 /**

@@ -3,7 +3,7 @@ package io.paxos.internal.node.driver.command;
 
 import io.paxos.internal.node.apply.ApplyTask.CommandStatus;
 import io.paxos.internal.node.client.CommandOutcome;
-import io.paxos.session.SessionResult;
+import io.paxos.internal.session.SessionResult;
 import java.util.Iterator;
 import java.util.TreeMap;
 

@@ -3,12 +3,12 @@ package io.paxos.internal.node.driver.command;
 
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.admission.WitnessGate;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.client.OutcomeCache;
 import io.paxos.internal.node.driver.member.MemberReleases;
-import io.paxos.model.Command;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.command;
 
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
 
 /**
  * Limits the number and size of this node's commands in flight. Submitting reserves capacity, which is released when

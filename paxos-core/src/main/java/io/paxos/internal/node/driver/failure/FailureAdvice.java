@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.failure;
 
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.failure.ApplyFailure;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;

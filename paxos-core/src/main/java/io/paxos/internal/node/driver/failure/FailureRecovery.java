@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.failure;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.driver.DriverParts;
@@ -14,13 +20,7 @@ import io.paxos.internal.node.failure.OpenFailure;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.ReplicaStatus;
-import io.paxos.message.Skip;
-import io.paxos.model.Command;
-import io.paxos.model.Founding;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.Position;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;

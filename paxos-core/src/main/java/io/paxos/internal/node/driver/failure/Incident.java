@@ -4,14 +4,14 @@ package io.paxos.internal.node.driver.failure;
 import static io.paxos.internal.node.failure.FailureNotice.Kind.FAILED_IN_REPLAY;
 import static io.paxos.internal.node.failure.FailureNotice.Kind.RETRIES;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.failure.ApplyFailure;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.OpenFailure;
-import io.paxos.message.Skip;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;

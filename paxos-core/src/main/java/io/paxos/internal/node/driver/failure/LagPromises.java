@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.failure;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.protocol.Event;
-import io.paxos.message.Message;
-import io.paxos.message.Skip;
-import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;

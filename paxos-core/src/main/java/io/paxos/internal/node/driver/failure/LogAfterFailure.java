@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.failure;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.failure.ApplyFailure;
 import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.node.failure.SkipSet;
-import io.paxos.message.Skip;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
 import io.paxos.model.Position;
-import io.paxos.model.Proposal;
 import io.paxos.model.SessionId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.failure;
 
+import io.paxos.internal.message.Message.StoredSkips;
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.node.failure.SkipSet;
-import io.paxos.message.Message.StoredSkips;
-import io.paxos.message.Skip;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

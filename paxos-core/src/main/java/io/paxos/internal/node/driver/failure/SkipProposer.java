@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.failure;
 
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.failure.SkipRequest.Result;
 import io.paxos.internal.node.failure.ApplyFailure;
-import io.paxos.model.MembershipHistory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

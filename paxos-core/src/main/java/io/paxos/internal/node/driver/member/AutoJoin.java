@@ -3,15 +3,15 @@ package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.ProblemCode;
+import io.paxos.internal.message.Message.Declaration;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.driver.member.Declarations.Declared;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Frame;
-import io.paxos.message.Message.Declaration;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.ProblemCode;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.member.Declarations.Declared;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Open;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Reason;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Refused;
-import io.paxos.message.Message;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
-import io.paxos.model.Membership;
+import io.paxos.internal.model.Membership;
 
 /** The outcome of a change that is requested as {@link MembershipEdits}. */
 public sealed interface ChangeOutcome {

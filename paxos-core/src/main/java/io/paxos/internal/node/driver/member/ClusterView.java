@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
-import io.paxos.model.Membership;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
 
 /**
  * The largest command that a node accepts.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.Message.Declaration;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message.Declaration;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.Batch;
 import io.paxos.internal.node.driver.DriverParts;
-import io.paxos.message.FrameCodec;
-import io.paxos.model.Batch;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -72,7 +72,7 @@ public final class FormatSwitch {
      * custom transport may state its own version for each peer. But a new log has no reports yet, and no rollback.
      */
     private boolean runsThisVersion(NodeId node) {
-        return parts.ports.frameVersion(node) >= FrameCodec.NEW_FORMATS_VERSION
+        return parts.ports.frameVersion(node) >= FrameFormat.NEW_FORMATS_VERSION
                 && (parts.feed.knownChosen() == 0 || (parts.ports.isReachable(node) && !settings.mayBeOlder(node)));
     }
 

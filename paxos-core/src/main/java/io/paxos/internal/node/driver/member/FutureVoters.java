@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.Message.DurableProgress;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message.DurableProgress;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.util.Map;
 import java.util.TreeMap;

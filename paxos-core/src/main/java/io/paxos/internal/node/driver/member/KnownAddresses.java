@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.MemberAddress;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message;
-import io.paxos.model.MemberAddress;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;

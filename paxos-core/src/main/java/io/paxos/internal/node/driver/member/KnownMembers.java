@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.MemberAddress;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.apply.RestorePoint;
@@ -11,14 +18,7 @@ import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.state.DivergenceDetector;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.protocol.MemberProgress;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.model.DurableState;
-import io.paxos.model.Incarnation;
-import io.paxos.model.MemberAddress;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Peer;
 import java.util.ArrayList;
@@ -242,7 +242,7 @@ public final class KnownMembers {
     boolean isOutdated(NodeId node) {
         return !node.equals(self.node())
                 && ports.isReachable(node)
-                && ports.frameVersion(node) < FrameCodec.MEMBERSHIP_VERSION;
+                && ports.frameVersion(node) < FrameFormat.MEMBERSHIP_VERSION;
     }
 
     /**
@@ -338,7 +338,7 @@ public final class KnownMembers {
         return next.voters().stream()
                 .map(MemberId::node)
                 .filter(node -> next.hasWitness() && !node.equals(self.node()))
-                .filter(node -> ports.isReachable(node) && ports.frameVersion(node) < FrameCodec.HOST_VERSION)
+                .filter(node -> ports.isReachable(node) && ports.frameVersion(node) < FrameFormat.HOST_VERSION)
                 .findFirst()
                 .orElse(null);
     }

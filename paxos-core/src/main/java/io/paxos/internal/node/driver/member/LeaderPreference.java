@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.util.ArrayDeque;
 import java.util.Deque;

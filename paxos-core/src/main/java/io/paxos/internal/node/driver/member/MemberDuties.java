@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.DriverParts;
@@ -15,10 +18,7 @@ import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message;
-import io.paxos.model.DurableState;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;

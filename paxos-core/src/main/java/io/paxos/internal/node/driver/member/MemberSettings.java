@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message.Settings;
 import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.MessageSizes;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message.Settings;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +133,7 @@ public final class MemberSettings {
     }
 
     private boolean hasOldLibrary(NodeId node) {
-        return parts.ports.isReachable(node) && parts.ports.frameVersion(node) < FrameCodec.SETTINGS_VERSION;
+        return parts.ports.isReachable(node) && parts.ports.frameVersion(node) < FrameFormat.SETTINGS_VERSION;
     }
 
     private void send(NodeId to, Map<String, String> values, boolean wantsReply) {

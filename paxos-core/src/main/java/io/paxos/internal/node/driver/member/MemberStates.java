@@ -4,10 +4,10 @@ package io.paxos.internal.node.driver.member;
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.admission.ReleaseMemory;
 import io.paxos.internal.base.admission.ReleaseMemory.Seen;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message.MemberState;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message.MemberState;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
@@ -135,7 +135,7 @@ final class MemberStates {
         if (report.limit.isEmpty() && !ports.isReachable(node)) {
             return false;
         }
-        boolean knowsRises = report.limit.isPresent() || ports.frameVersion(node) >= FrameCodec.RELEASE_VERSION;
+        boolean knowsRises = report.limit.isPresent() || ports.frameVersion(node) >= FrameFormat.RELEASE_VERSION;
         var seen = new Seen(node, ownRelease, report.state.release(), report.limit.orElse(0), knowsRises);
         boolean isNew = !seen.equals(memory.recall(node, ownRelease));
         memory.remember(seen);
@@ -202,7 +202,7 @@ final class MemberStates {
 
     /** Returns whether the node is reachable, but runs a library version that does not know these messages. */
     boolean cannotReport(NodeId node) {
-        return ports.isReachable(node) && ports.frameVersion(node) < FrameCodec.versionOf(own.get(false));
+        return ports.isReachable(node) && ports.frameVersion(node) < FrameFormat.versionOf(own.get(false));
     }
 
     /** Returns whether the node's report has the form that library 0.4.0 sends. */
@@ -229,7 +229,7 @@ final class MemberStates {
      */
     private boolean lacksLimit(Report report) {
         boolean isOmitted = report.limit.isEmpty() && report.state.release() > 1;
-        return isOmitted && ports.frameVersion(report.sender.node()) >= FrameCodec.RELEASE_VERSION;
+        return isOmitted && ports.frameVersion(report.sender.node()) >= FrameFormat.RELEASE_VERSION;
     }
 
     /** A member that was rolled back to an older library sends no report, so only its connection shows the restart. */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.protocol.MemberProgress;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.paxos.internal.node.driver.member;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import java.util.ArrayList;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.ChangeObstacle;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.MemberTable.ChosenMembership;
 import io.paxos.internal.node.apply.NodeAddress;
@@ -9,10 +12,7 @@ import io.paxos.internal.node.driver.member.ChangeOutcome.Open;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Reason;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.ChangeObstacle;
-import io.paxos.message.Message;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.Message.DurableProgress;
 import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.protocol.MemberProgress;
-import io.paxos.message.Message.DurableProgress;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;

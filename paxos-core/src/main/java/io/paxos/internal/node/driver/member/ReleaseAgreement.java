@@ -3,10 +3,10 @@ package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.admission.ReleaseMemory;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
 import io.paxos.internal.node.apply.UsedRelease;
 import io.paxos.internal.node.driver.DriverParts;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -106,7 +106,7 @@ public final class ReleaseAgreement {
 
     /** Adds this node's setting, or 0, to its report, if the receiver can read it. */
     Message withLimit(NodeId receiver, Message.MemberState state) {
-        boolean adds = own > 1 && parts.ports.frameVersion(receiver) >= FrameCodec.RELEASE_VERSION;
+        boolean adds = own > 1 && parts.ports.frameVersion(receiver) >= FrameFormat.RELEASE_VERSION;
         return adds ? new Message.LimitedState(automaticMax, state) : state;
     }
 
@@ -241,7 +241,7 @@ public final class ReleaseAgreement {
     }
 
     private boolean mayBeOutdated(NodeId node) {
-        return parts.ports.frameVersion(node) < FrameCodec.RELEASE_VERSION;
+        return parts.ports.frameVersion(node) < FrameFormat.RELEASE_VERSION;
     }
 
     private List<NodeId> absent() {

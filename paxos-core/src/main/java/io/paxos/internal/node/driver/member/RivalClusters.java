@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
-import io.paxos.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import java.util.List;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.EffectExecutor;
 import io.paxos.internal.protocol.Event;
-import io.paxos.model.DurableState;
-import io.paxos.model.MembershipHistory;
 
 /**
  * Keeps a node from leading while its damaged slots may hide a membership change.

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.WitnessLevel;
+import io.paxos.internal.message.Message.WitnessState;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.DriverParts;
@@ -10,12 +15,7 @@ import io.paxos.internal.node.driver.read.RetainedLog;
 import io.paxos.internal.node.driver.read.VolumeLimits;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Message;
-import io.paxos.message.Message.WitnessLevel;
-import io.paxos.message.Message.WitnessState;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;

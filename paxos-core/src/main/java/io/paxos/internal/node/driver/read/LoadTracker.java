@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.read;
 
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.node.driver.TickPort;
-import io.paxos.model.DurableState;
-import io.paxos.model.Proposal;
 import java.util.stream.Stream;
 
 /**

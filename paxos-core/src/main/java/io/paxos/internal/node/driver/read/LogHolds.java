@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.read;
 
-import io.paxos.model.HoldName;
+import io.paxos.internal.model.HoldName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

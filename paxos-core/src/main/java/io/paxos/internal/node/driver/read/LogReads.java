@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.read;
 
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.apply.LogSlice;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.driver.ApplyFeed;
@@ -11,8 +13,6 @@ import io.paxos.internal.node.driver.TickPort;
 import io.paxos.internal.node.driver.WorkerPorts;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

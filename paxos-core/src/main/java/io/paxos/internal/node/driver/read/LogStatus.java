@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.read;
 
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.apply.LogIndex;
-import io.paxos.model.HoldName;
 import java.util.SortedMap;
 
 /**

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.read;
 
+import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.ApplyTask.ReadBatchResult;
 import io.paxos.internal.node.apply.LogRules;
@@ -11,8 +13,6 @@ import io.paxos.internal.node.driver.read.RecentReadPoints.ConfirmedPoint;
 import io.paxos.internal.node.time.ReadTime;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.model.CommitTimes;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;

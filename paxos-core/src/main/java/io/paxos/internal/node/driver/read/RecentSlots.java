@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.read;
 
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

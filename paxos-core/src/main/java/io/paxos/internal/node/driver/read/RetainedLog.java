@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.read;
 
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.ForcedMark;
 import io.paxos.internal.node.driver.WorkerPorts;
-import io.paxos.model.DurableState;
-import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import java.util.Set;
 import java.util.SortedMap;

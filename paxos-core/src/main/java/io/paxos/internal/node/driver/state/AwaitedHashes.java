@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

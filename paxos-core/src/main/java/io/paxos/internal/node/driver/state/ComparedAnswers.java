@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.message.Message.ComparisonAnswer;
 import io.paxos.internal.node.driver.state.StateDifference.Subject;
-import io.paxos.message.Message.ComparisonAnswer;
 import io.paxos.model.NodeId;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.StateHashes;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.internal.node.driver.TickPort;
-import io.paxos.message.Message;
-import io.paxos.message.Message.StateHashes;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;

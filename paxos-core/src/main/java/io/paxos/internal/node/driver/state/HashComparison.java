@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.internal.node.driver.state.Divergence.Subject;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import java.util.Collections;
 import java.util.List;

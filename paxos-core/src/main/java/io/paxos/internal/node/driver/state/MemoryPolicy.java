@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.message.Message.SnapshotOrder;
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.apply.SnapshotInterval;
 import io.paxos.internal.node.driver.ApplyFeed;
-import io.paxos.message.Message.SnapshotOrder;
-import io.paxos.message.Message.SnapshotRequest;
-import io.paxos.model.Founding;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
 
 /**
  * The policy for a state in memory. The node takes snapshots regularly, and serves them to other members.

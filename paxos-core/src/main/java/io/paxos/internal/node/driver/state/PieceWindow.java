@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
-import io.paxos.message.Message.SnapshotPiece;
-import io.paxos.model.Value;
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

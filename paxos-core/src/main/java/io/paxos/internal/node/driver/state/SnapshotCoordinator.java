@@ -1,6 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.CatchUpPage;
+import io.paxos.internal.message.Message.SnapshotOrder;
+import io.paxos.internal.message.Message.SnapshotPending;
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.node.apply.AppliedReport;
 import io.paxos.internal.node.apply.InstallResult;
 import io.paxos.internal.node.apply.LogIndex;
@@ -17,20 +29,8 @@ import io.paxos.internal.node.driver.read.RetainedLog;
 import io.paxos.internal.node.driver.read.VolumeLimits;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.message.Message.CatchUpPage;
-import io.paxos.message.Message.SnapshotOrder;
-import io.paxos.message.Message.SnapshotPending;
-import io.paxos.message.Message.SnapshotPiece;
-import io.paxos.message.Message.SnapshotRequest;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -124,7 +124,7 @@ public final class SnapshotCoordinator {
             fetch.preferOldest();
         }
         // Older releases can stop if a request names a slot.
-        fetch.demandFrom(node -> parts.ports.frameVersion(node) >= FrameCodec.HOST_VERSION);
+        fetch.demandFrom(node -> parts.ports.frameVersion(node) >= FrameFormat.HOST_VERSION);
         this.pieceBytes = parts.options.snapshots().pieceBytes();
         this.replayCost = new ReplayCost(parts.options.snapshots().replaySlotMicros());
         this.policy = StatePolicy.of(parts, schedule, fetch, replayCost, parts.options, this::retainServed);

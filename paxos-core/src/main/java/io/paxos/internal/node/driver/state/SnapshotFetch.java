@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.SnapshotOrder;
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.protocol.Backlog;
-import io.paxos.message.Message;
-import io.paxos.message.Message.SnapshotOrder;
-import io.paxos.message.Message.SnapshotPiece;
-import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;

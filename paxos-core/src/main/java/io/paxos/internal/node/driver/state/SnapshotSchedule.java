@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.LogIndex;
-import io.paxos.model.SnapshotId;
 import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 

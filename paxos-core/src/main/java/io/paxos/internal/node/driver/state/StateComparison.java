@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message.ComparisonAnswer;
+import io.paxos.internal.message.Message.ComparisonOrder;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.protocol.ReplicaStatus;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message.ComparisonAnswer;
-import io.paxos.message.Message.ComparisonOrder;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +112,7 @@ public final class StateComparison {
 
     private void orderIfDue(ComparisonSchedule due, long nowMillis) {
         List<NodeId> running = partners().stream()
-                .filter(node -> parts.ports.frameVersion(node) >= FrameCodec.COMPARISON_VERSION)
+                .filter(node -> parts.ports.frameVersion(node) >= FrameFormat.COMPARISON_VERSION)
                 .filter(parts.ports::isReachable)
                 .toList();
         boolean lacksAnswer = !answers.hasAnswered(parts.self.node(), due.orderedSlot())

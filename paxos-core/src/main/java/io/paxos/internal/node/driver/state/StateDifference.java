@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
-import io.paxos.message.Message.ComparisonAnswer;
+import io.paxos.internal.message.Message.ComparisonAnswer;
 import io.paxos.model.NodeId;
 import java.util.OptionalLong;
 import java.util.function.Function;

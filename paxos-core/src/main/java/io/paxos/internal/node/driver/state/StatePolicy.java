@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.message.Message.SnapshotOrder;
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.apply.SnapshotInterval;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.DriverParts;
-import io.paxos.message.Message.SnapshotOrder;
-import io.paxos.message.Message.SnapshotRequest;
-import io.paxos.model.Founding;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
 
 /**
  * The driver's decisions that depend on the {@link StateKind}, or on being a witness: when to save the state, how much

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.Message.SnapshotOrder;
+import io.paxos.internal.message.Message.SnapshotPending;
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.ApplyTask.Flush.Copy;
 import io.paxos.internal.node.apply.SnapshotFiles;
-import io.paxos.message.Message;
-import io.paxos.message.Message.SnapshotOrder;
-import io.paxos.message.Message.SnapshotPending;
-import io.paxos.message.Message.SnapshotPiece;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Message;
 import io.paxos.model.NodeId;
-import io.paxos.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message.SnapshotOrder;
+import io.paxos.internal.message.Message.SnapshotRequest;
 import io.paxos.internal.node.driver.DriverParts;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message.SnapshotOrder;
-import io.paxos.message.Message.SnapshotRequest;
 import io.paxos.model.NodeId;
 
 /**
@@ -28,7 +28,7 @@ final class WitnessPolicy extends MemoryPolicy {
     /** An older release would send its whole state to a witness. */
     @Override
     public boolean mayFetchFrom(NodeId node) {
-        return parts.ports.frameVersion(node) >= FrameCodec.HOST_VERSION;
+        return parts.ports.frameVersion(node) >= FrameFormat.HOST_VERSION;
     }
 
     @Override

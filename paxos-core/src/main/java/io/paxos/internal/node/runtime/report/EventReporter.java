@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
+import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.driver.DiskStatus;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.state.Divergence;
@@ -12,9 +15,6 @@ import io.paxos.internal.node.work.SharedLimits;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.PlanMismatch;
 import io.paxos.internal.protocol.ReplicaStatus;
-import io.paxos.message.Skip;
-import io.paxos.model.Ballot;
-import io.paxos.model.HoldName;
 import io.paxos.model.NodeId;
 import java.util.Set;
 import java.util.TreeSet;

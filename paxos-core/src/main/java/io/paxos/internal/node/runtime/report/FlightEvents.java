@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
-import io.paxos.model.Ballot;
-import io.paxos.model.SnapshotId;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.SnapshotId;
 import jdk.jfr.Category;
 import jdk.jfr.DataAmount;
 import jdk.jfr.Event;

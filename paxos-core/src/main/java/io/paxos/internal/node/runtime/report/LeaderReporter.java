@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.protocol.Notice.LeaderChanged;
-import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;

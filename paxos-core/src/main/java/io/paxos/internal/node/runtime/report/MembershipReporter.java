@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.member.MembersView;
 import io.paxos.internal.node.runtime.NodeComponents;
@@ -8,11 +12,7 @@ import io.paxos.internal.node.runtime.request.CallbackExecutor;
 import io.paxos.internal.protocol.PlanMismatch;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
-import io.paxos.model.DurableState;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
-import io.paxos.model.MembershipHistory;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.util.List;

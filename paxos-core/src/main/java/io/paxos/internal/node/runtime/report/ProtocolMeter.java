@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.DurableRecord;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.runtime.report.TimingObservers.Measurement;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
-import io.paxos.model.DurableRecord;
-import io.paxos.model.Proposal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

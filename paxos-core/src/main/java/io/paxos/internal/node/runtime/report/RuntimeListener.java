@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.node.driver.DiskStatus;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.state.Divergence;
-import io.paxos.model.Ballot;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the events of a running node. Except for {@link #failed}, calls arrive one at a time and in order. */

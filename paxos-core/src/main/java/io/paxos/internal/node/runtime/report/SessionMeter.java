@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
-import io.paxos.model.Command;
-import io.paxos.session.SessionResult;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionResult;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

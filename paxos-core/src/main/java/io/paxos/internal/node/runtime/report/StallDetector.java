@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.work.NodeTicks;
-import io.paxos.model.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.apply.StartupState;
 import io.paxos.internal.node.apply.store.DiskState;
-import io.paxos.model.DurableState;
-import io.paxos.model.Founding;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

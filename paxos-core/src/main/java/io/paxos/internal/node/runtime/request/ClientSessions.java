@@ -2,6 +2,7 @@
 package io.paxos.internal.node.runtime.request;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.driver.DriverStatus;
@@ -16,11 +17,10 @@ import io.paxos.internal.node.runtime.report.Watchers;
 import io.paxos.internal.node.work.DriverInput;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ReplicaStatus;
-import io.paxos.model.Command;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

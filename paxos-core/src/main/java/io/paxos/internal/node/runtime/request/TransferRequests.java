@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.request;
 
+import io.paxos.internal.model.Ballot;
 import io.paxos.internal.node.runtime.CoreInbox;
 import io.paxos.internal.node.runtime.StopSignal;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.model.Ballot;
 import io.paxos.model.NodeId;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.paxos.model.Batch;
-import io.paxos.snapshot.StoreArchive;
-import io.paxos.storage.DirectoryTree;
-import io.paxos.storage.StorageFile;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.snapshot.StoreArchive;
+import io.paxos.internal.storage.DirectoryTree;
+import io.paxos.internal.storage.StorageFile;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.GoldenFile;
+import io.paxos.internal.message.Skip;
 import io.paxos.internal.node.failure.SkipCodec;
-import io.paxos.message.Skip;
 import io.paxos.model.Position;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -4,14 +4,14 @@ package io.paxos.internal.node.driver.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.TurnedCluster;
 import io.paxos.internal.node.driver.TurnedNode;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.message.Frame;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
-import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.paxos.internal.node.driver.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.model.Command;
 import io.paxos.internal.protocol.Backlog;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.model.Command;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import java.util.List;

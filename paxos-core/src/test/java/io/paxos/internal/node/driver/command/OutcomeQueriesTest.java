@@ -4,7 +4,7 @@ package io.paxos.internal.node.driver.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.node.apply.ApplyTask.CommandStatus;
-import io.paxos.session.SessionTable;
+import io.paxos.internal.session.SessionTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.paxos.internal.node.driver.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.RetryBackoff;
-import io.paxos.model.Command;
 import io.paxos.model.SessionId;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,11 +4,11 @@ package io.paxos.internal.node.driver.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.base.health.Problem;
+import io.paxos.internal.message.Message.Declaration;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Membership;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message.Declaration;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
-import io.paxos.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import java.util.List;

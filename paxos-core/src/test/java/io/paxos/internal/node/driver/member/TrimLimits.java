@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
+import io.paxos.internal.message.Message.DurableProgress;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.FoundingPlan;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.RecordLog;
@@ -9,11 +13,7 @@ import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Message.DurableProgress;
-import io.paxos.model.Ballot;
-import io.paxos.model.FoundingPlan;
 import io.paxos.model.MemberId;
-import io.paxos.model.MembershipHistory;
 import java.util.Map;
 import java.util.Set;
 

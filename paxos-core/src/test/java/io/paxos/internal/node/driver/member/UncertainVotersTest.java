@@ -4,15 +4,15 @@ package io.paxos.internal.node.driver.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.TurnedCluster;
 import io.paxos.internal.node.driver.TurnedNode;
 import io.paxos.internal.protocol.ProtocolLimits;
-import io.paxos.message.Message;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

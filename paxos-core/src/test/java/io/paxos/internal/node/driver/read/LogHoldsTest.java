@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.HoldName;
+import io.paxos.internal.model.HoldName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,13 +3,13 @@ package io.paxos.internal.node.driver.read;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.model.Ballot;
-import io.paxos.model.Incarnation;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.Value;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
-import io.paxos.model.Value;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

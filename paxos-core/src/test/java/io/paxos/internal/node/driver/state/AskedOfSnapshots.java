@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.node.apply.WitnessSnapshot;
-import io.paxos.message.Message.SnapshotPiece;
-import io.paxos.message.Message.SnapshotRequest;
-import io.paxos.model.Founding;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,9 +4,9 @@ package io.paxos.internal.node.driver.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.message.Message.SnapshotPiece;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import java.util.ArrayDeque;
 import org.junit.jupiter.api.Test;
 

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.message.Message.SnapshotPiece;
-import io.paxos.message.Message.SnapshotRequest;
-import io.paxos.model.CountedMemory;
+import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.model.CountedMemory;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.SnapshotId;
+import io.paxos.internal.model.SnapshotId;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 

@@ -3,11 +3,11 @@ package io.paxos.internal.node.driver.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.node.apply.SnapshotReadRequest;
-import io.paxos.message.Message;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.ApplyTask.Flush.Copy;
-import io.paxos.message.Message;
 import io.paxos.model.NodeId;
-import io.paxos.model.SnapshotId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

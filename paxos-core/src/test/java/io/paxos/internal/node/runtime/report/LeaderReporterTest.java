@@ -4,9 +4,9 @@ package io.paxos.internal.node.runtime.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.protocol.Notice.LeaderChanged;
-import io.paxos.model.Ballot;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;

@@ -4,10 +4,10 @@ package io.paxos.internal.node.runtime.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.base.health.TaskHealth;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.host.HostParts;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.work.NodeTicks;
-import io.paxos.model.Ballot;
-import io.paxos.model.Batch;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

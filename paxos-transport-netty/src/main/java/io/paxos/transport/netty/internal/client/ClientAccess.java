@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.client;
 
-import io.paxos.session.SessionUser;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.paxos.transport.netty.internal.client;
 
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
+import io.paxos.internal.model.CommitTimes;
 import io.paxos.internal.node.client.ClientSession;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.client.PendingCommand;
-import io.paxos.model.CommitTimes;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.client.PaxosClient;

@@ -2,7 +2,7 @@
 package io.paxos.transport.netty.internal.client;
 
 import io.paxos.HoldResult;
-import io.paxos.model.HoldName;
+import io.paxos.internal.model.HoldName;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.client.LogLinks.RequestKind;

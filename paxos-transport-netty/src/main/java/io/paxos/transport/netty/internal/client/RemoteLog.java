@@ -2,7 +2,7 @@
 package io.paxos.transport.netty.internal.client;
 
 import io.paxos.OtherLogException;
-import io.paxos.model.HoldName;
+import io.paxos.internal.model.HoldName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -3,14 +3,14 @@ package io.paxos.transport.netty.internal.client;
 
 import io.paxos.internal.base.admission.RefusalCause;
 import io.paxos.internal.base.admission.RefusalTexts;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.ClientRefusals;
 import io.paxos.internal.node.client.ClientSession;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.client.RetryBackoff;
-import io.paxos.model.Command;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.FramePacker;
 import java.security.SecureRandom;

@@ -3,8 +3,8 @@ package io.paxos.transport.netty.internal.endpoint;
 
 import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand;
+import io.paxos.internal.model.Command;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.model.Command;
 import java.util.Optional;
 import java.util.function.BiFunction;
 

@@ -2,7 +2,7 @@
 package io.paxos.transport.netty.internal.endpoint;
 
 import io.paxos.ClientGateway;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.transport.netty.internal.guard.MemoryAccount;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.paxos.transport.netty.internal.endpoint;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
-import io.paxos.session.SessionUser;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.transport.netty.ClientLogin;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.internal.connect.EventLoops;

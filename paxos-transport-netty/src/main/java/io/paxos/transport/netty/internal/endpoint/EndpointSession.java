@@ -2,15 +2,15 @@
 package io.paxos.transport.netty.internal.endpoint;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.SessionAdmission;
-import io.paxos.model.Command;
+import io.paxos.internal.session.SessionOpening;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionOpening;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
-import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Refusal;
 import io.paxos.transport.netty.internal.wire.ReportedRange;

@@ -2,13 +2,13 @@
 package io.paxos.transport.netty.internal.endpoint;
 
 import io.paxos.internal.base.admission.Objection;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.SessionAdmission;
-import io.paxos.model.Command;
+import io.paxos.internal.session.SessionCensus;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionCensus;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
-import io.paxos.session.SessionUser;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;

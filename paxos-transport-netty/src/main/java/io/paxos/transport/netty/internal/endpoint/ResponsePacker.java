@@ -2,8 +2,8 @@
 package io.paxos.transport.netty.internal.endpoint;
 
 import io.paxos.ReadRefusal;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionResult;
 import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientFields;
 import io.paxos.transport.netty.internal.wire.ClientMessage;

@@ -2,8 +2,8 @@
 package io.paxos.transport.netty.internal.endpoint;
 
 import io.paxos.ClientGateway;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionUser;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;

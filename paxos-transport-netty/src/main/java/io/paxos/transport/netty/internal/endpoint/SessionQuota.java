@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
+import io.paxos.internal.session.SessionCensus;
+import io.paxos.internal.session.SessionTable;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionCensus;
-import io.paxos.session.SessionTable;
-import io.paxos.session.SessionUser;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -3,9 +3,9 @@ package io.paxos.transport.netty.internal.endpoint;
 
 import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.ClientRefusals;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.model.Command;
 import io.paxos.transport.netty.ClientRight;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@
 package io.paxos.transport.netty.internal.endpoint;
 
 import io.paxos.internal.node.callback.HeapBudget;
-import io.paxos.session.SessionResult;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.transport.netty.internal.endpoint.EndpointSession.Update.Results;
 import io.paxos.transport.netty.internal.endpoint.NodeChannel.GroupUpdate;
 import io.paxos.transport.netty.internal.guard.MemoryAccount;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.member;
 
+import io.paxos.internal.message.FrameFormat;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
 import io.paxos.transport.netty.internal.member.OutboundLink.Outgoing;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -29,13 +29,13 @@ final class FrameBundles {
                 bytes += frames.get(to++).bytes();
             }
             if (to - from == 1) {
-                FrameCodec.encode(first.frame(), first.bytes(), out);
+                FrameFormat.encode(first.frame(), first.bytes(), out);
             } else {
                 List<Frame> bundled = new ArrayList<>(to - from);
                 for (int i = from; i < to; i++) {
                     bundled.add(frames.get(i).frame());
                 }
-                FrameCodec.encodeBundle(bundled, out);
+                FrameFormat.encodeBundle(bundled, out);
             }
         }
         return count;

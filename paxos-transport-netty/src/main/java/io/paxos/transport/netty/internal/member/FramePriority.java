@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.member;
 
-import io.paxos.message.Message;
+import io.paxos.internal.message.Message;
 
 /**
  * The priority of an outgoing frame. Without priorities, a slow link could delay heartbeats until followers start an

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.member;
 
+import io.paxos.internal.message.FrameFormat;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
 import io.paxos.model.ClusterId;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -55,8 +55,8 @@ public record HandshakeInfo(
                 run,
                 other,
                 0,
-                FrameCodec.VERSION,
-                FrameCodec.VERSION_MAX,
+                FrameFormat.VERSION,
+                FrameFormat.VERSION_MAX,
                 frameBytesMax,
                 Announcement.NONE);
     }

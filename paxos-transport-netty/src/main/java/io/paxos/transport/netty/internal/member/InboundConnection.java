@@ -8,11 +8,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.PieceMemory;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
-import io.paxos.model.PieceMemory;
 import io.paxos.transport.netty.ConnectionSecurity;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
@@ -305,11 +305,11 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
                 decodeControl(ctx, in);
                 return;
             }
-            if (in.readableBytes() < FrameCodec.HEADER_BYTES) {
+            if (in.readableBytes() < FrameFormat.HEADER_BYTES) {
                 return;
             }
-            frameLength = FrameCodec.lengthOf(
-                    in.internalNioBuffer(in.readerIndex(), FrameCodec.HEADER_BYTES),
+            frameLength = FrameFormat.lengthOf(
+                    in.internalNioBuffer(in.readerIndex(), FrameFormat.HEADER_BYTES),
                     local.greeting().frameBytesMax());
         }
         int length = frameLength;
@@ -341,10 +341,10 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     }
 
     private List<Frame> decodeKnown(ByteBuffer bytes) {
-        if (FrameCodec.isBundle(bytes)) {
-            return FrameCodec.decodeBundle(bytes);
+        if (FrameFormat.isBundle(bytes)) {
+            return FrameFormat.decodeBundle(bytes);
         }
-        return FrameCodec.hasKnownKind(bytes) ? List.of(FrameCodec.decode(bytes, lender)) : List.of();
+        return FrameFormat.hasKnownKind(bytes) ? List.of(FrameFormat.decode(bytes, lender)) : List.of();
     }
 
     private @Nullable PieceMemory lend(int length) {

@@ -8,10 +8,10 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.paxos.internal.base.HeldPieces;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.MemberAddress;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.model.MemberAddress;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ConnectionSecurity;
 import io.paxos.transport.netty.internal.connect.EventLoops;
@@ -63,7 +63,7 @@ public final class OutboundLink implements PeerConnector.Listener {
             CongestionDetector congestion) {
 
         boolean supports(Frame frame) {
-            return frameVersion == FrameCodec.VERSION_MAX || FrameCodec.versionOf(frame.message()) <= frameVersion;
+            return frameVersion == FrameFormat.VERSION_MAX || FrameFormat.versionOf(frame.message()) <= frameVersion;
         }
     }
 
@@ -82,7 +82,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     private final OversizedFrames oversized = new OversizedFrames();
 
     private volatile @Nullable OpenConnection open;
-    private volatile int frameVersion = FrameCodec.VERSION;
+    private volatile int frameVersion = FrameFormat.VERSION;
 
     /** The {@linkplain ControlFrame.Hello hello} from the peer's inbound connection. Null while none is open. */
     private volatile @Nullable HandshakeInfo inbound;
@@ -135,7 +135,7 @@ public final class OutboundLink implements PeerConnector.Listener {
 
     private static int encodedLength(Frame frame) {
         try {
-            return FrameCodec.encodedLength(frame);
+            return FrameFormat.encodedLength(frame);
         } catch (IllegalArgumentException longerThanAnInt) {
             LOG.debug("a frame cannot be encoded", longerThanAnInt);
             return Integer.MAX_VALUE;
@@ -455,7 +455,7 @@ public final class OutboundLink implements PeerConnector.Listener {
                 System.nanoTime(),
                 bytes -> resizeSendBuffer(channel, bytes));
         frameVersion = version;
-        boolean hasBundles = version >= FrameCodec.HOST_VERSION && answer.group() == HandshakeInfo.ALL_GROUPS;
+        boolean hasBundles = version >= FrameFormat.HOST_VERSION && answer.group() == HandshakeInfo.ALL_GROUPS;
         bundleBytesMax = hasBundles ? Math.min(FrameBundles.BYTES_MAX, frameBytesMax) : 0;
         CongestionDetector congestion = detectorFor(answer, Duration.ofNanos(roundTripNanos));
         open = new OpenConnection(channel, frameBytesMax, version, ChannelSecurity.of(channel), watchdog, congestion);

@@ -7,9 +7,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.paxos.internal.base.PieceLender;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.PieceMemory;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.model.PieceMemory;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -99,7 +99,7 @@ public final class PiecePool {
 
         /** Encodes the frame that carries this piece, without copying the piece. The result outlives the references. */
         ByteBuf encode(Frame frame) {
-            byte[] head = FrameCodec.encodeHead(frame, length);
+            byte[] head = FrameFormat.encodeHead(frame, length);
             return Unpooled.wrappedBuffer(
                     allocator.directBuffer(head.length).writeBytes(head), buffer.retainedSlice(0, length));
         }

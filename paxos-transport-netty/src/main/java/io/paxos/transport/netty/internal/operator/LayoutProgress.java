@@ -8,7 +8,7 @@ import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.PaxosHost;
 import io.paxos.internal.host.placement.FailedReplicas;
-import io.paxos.model.GroupName;
+import io.paxos.internal.model.GroupName;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.report.LayoutReport;
 import java.util.Collection;

@@ -5,7 +5,7 @@ import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.MembershipChange;
 import io.paxos.MembershipStatus;
-import io.paxos.model.Membership;
+import io.paxos.internal.model.Membership;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.transport.netty.internal.connect.Address;

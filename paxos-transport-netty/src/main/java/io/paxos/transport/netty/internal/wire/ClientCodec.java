@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.wire;
 
+import io.paxos.internal.model.CorruptValueException;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.model.CorruptValueException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;

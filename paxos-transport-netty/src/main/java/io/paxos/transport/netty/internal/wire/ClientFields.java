@@ -2,15 +2,15 @@
 package io.paxos.transport.netty.internal.wire;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.model.Batch;
-import io.paxos.model.Command;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Coded;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;

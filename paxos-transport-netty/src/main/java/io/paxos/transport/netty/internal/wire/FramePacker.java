@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.wire;
 
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionResult;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadRequest;
 import java.util.List;
 import java.util.function.Consumer;

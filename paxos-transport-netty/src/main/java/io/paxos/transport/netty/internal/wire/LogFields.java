@@ -2,10 +2,10 @@
 package io.paxos.transport.netty.internal.wire;
 
 import io.paxos.LogPage;
+import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.model.HoldName;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.model.CommitTimes;
 import io.paxos.model.Entry;
-import io.paxos.model.HoldName;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Fetch;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Hold;

@@ -2,8 +2,8 @@
 package io.paxos.transport.netty.internal.wire;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.HashSlotRange;
-import io.paxos.session.SessionResult;
 import java.util.List;
 
 /**

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.paxos.ReadLevel;
 import io.paxos.ReadReceiver;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadRequest;
 import java.util.ArrayList;

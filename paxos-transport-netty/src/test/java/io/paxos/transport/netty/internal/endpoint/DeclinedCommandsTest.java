@@ -4,12 +4,12 @@ package io.paxos.transport.netty.internal.endpoint;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.paxos.model.Decline;
+import io.paxos.internal.model.Decline;
+import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.session.SessionResult;
+import io.paxos.internal.session.SessionResult.Status;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionReceiver;
-import io.paxos.session.SessionResult;
-import io.paxos.session.SessionResult.Status;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.util.List;
 import java.util.stream.Stream;

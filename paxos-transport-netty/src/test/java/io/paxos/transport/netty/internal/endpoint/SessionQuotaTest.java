@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.session.SessionCensus;
+import io.paxos.internal.session.SessionOpening;
+import io.paxos.internal.session.SessionTable;
+import io.paxos.internal.session.SessionUser;
 import io.paxos.model.SessionId;
-import io.paxos.session.SessionCensus;
-import io.paxos.session.SessionOpening;
-import io.paxos.session.SessionTable;
-import io.paxos.session.SessionUser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

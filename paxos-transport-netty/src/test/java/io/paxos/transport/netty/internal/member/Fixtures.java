@@ -5,19 +5,19 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.model.Ballot;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.model.Proposal;
-import io.paxos.model.SlotRange;
-import io.paxos.model.SnapshotId;
-import io.paxos.model.Value;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.Sockets;
@@ -121,8 +121,8 @@ public final class Fixtures {
     }
 
     public static byte[] encoded(Frame frame) {
-        ByteBuffer out = ByteBuffer.allocate(FrameCodec.encodedLength(frame));
-        FrameCodec.encode(frame, out);
+        ByteBuffer out = ByteBuffer.allocate(FrameFormat.encodedLength(frame));
+        FrameFormat.encode(frame, out);
         return out.array();
     }
 

@@ -7,11 +7,11 @@ import static io.paxos.transport.netty.internal.member.Fixtures.notice;
 import static io.paxos.transport.netty.internal.member.Fixtures.piece;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.SampleMessages;
+import io.paxos.internal.model.Command;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.message.SampleMessages;
-import io.paxos.model.Command;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class FramePriorityTest {
 
     private static FramePriority of(Frame frame) {
-        return FramePriority.of(frame.message(), FrameCodec.encodedLength(frame));
+        return FramePriority.of(frame.message(), FrameFormat.encodedLength(frame));
     }
 
     @Test

@@ -23,11 +23,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
@@ -115,7 +115,7 @@ class InboundConnectionTest {
         assertEquals(2, wire.local.metrics().counters().framesSkipped());
         assertTrue(wire.channel.isActive());
 
-        wire.feed(frameOf(FrameCodec.VERSION_MAX + 1, 999));
+        wire.feed(frameOf(FrameFormat.VERSION_MAX + 1, 999));
         assertFalse(wire.channel.isActive(), "an unknown version closes the connection");
         wire.finish();
     }

@@ -16,10 +16,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.message.SampleMessages;
 import io.paxos.message.Frame;
-import io.paxos.message.FrameCodec;
-import io.paxos.message.Message;
-import io.paxos.message.SampleMessages;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.NettyTransport;
@@ -65,14 +65,14 @@ class PeerConnectionTest {
                 Frame frame = new Frame(FoundingId.NONE, 0, member(1), 1, message);
                 node.send(N2, frame);
                 node.flush();
-                if (FrameCodec.versionOf(message) <= common) {
+                if (FrameFormat.versionOf(message) <= common) {
                     assertArrayEquals(encoded(frame), readAfterProbes(peer.connection(), encoded(frame).length));
                 } else {
                     dropped++;
                 }
             }
             assertEquals(
-                    SampleMessages.all().stream().anyMatch(message -> FrameCodec.versionOf(message) > common),
+                    SampleMessages.all().stream().anyMatch(message -> FrameFormat.versionOf(message) > common),
                     dropped > 0);
             assertEquals(dropped, node.counters().framesDropped());
         }

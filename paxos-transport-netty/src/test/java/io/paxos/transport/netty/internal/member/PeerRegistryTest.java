@@ -14,9 +14,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.message.FrameCodec;
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.model.Incarnation;
 import io.paxos.model.ClusterId;
-import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
@@ -83,7 +83,7 @@ public class PeerRegistryTest {
                 new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 6, 1, 1, 1, Announcement.NONE));
         assertRefused(
                 Reason.WIRE_VERSION,
-                "n2/2222 reads frames of versions 98..99, n1/1111 of 1.." + FrameCodec.VERSION_MAX,
+                "n2/2222 reads frames of versions 98..99, n1/1111 of 1.." + FrameFormat.VERSION_MAX,
                 new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 98, 99, 1, Announcement.NONE));
         assertNull(registry.admit(fits, new Connection()), "none of these left a trace");
     }

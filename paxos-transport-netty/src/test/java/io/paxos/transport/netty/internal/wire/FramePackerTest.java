@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.ReadLevel;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadRequest;
 import java.util.ArrayList;
 import java.util.List;

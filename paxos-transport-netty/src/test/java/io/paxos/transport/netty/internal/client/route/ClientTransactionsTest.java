@@ -27,7 +27,7 @@ import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand;
 import io.paxos.internal.group.exchange.ExchangeCommand.Part;
 import io.paxos.internal.group.exchange.TransactionReply;
-import io.paxos.model.Command;
+import io.paxos.internal.model.Command;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.model;
+
+import static io.paxos.internal.base.Checks.checkArgument;
+
+import io.paxos.model.FoundingId;
+
+/**
+ * The result of bootstrapping a cluster: its unique id and its initial membership. It never changes.
+ *
+ * @param id never {@link FoundingId#NONE}
+ * @param membership the initial membership, which names the data directory ({@link Incarnation}) of every voter
+ */
+public record Founding(FoundingId id, Membership membership) {
+
+    public Founding {
+        checkArgument(!id.isNone(), "founding: the id is none");
+    }
+}
