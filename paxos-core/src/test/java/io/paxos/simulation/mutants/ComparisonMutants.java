@@ -104,7 +104,7 @@ final class ComparisonMutants {
                         "comparison-ignores-setting",
                         "a node without automatic snapshots captures its state",
                         "SnapshotCoordinator",
-                        "(options.everyBytes() > 0 || options.everySlots() > 0)",
+                        "(snapshotOptions.everyBytes() > 0 || snapshotOptions.everySlots() > 0)",
                         "true",
                         "withoutAutomaticSnapshotsNoStateIsCaptured"),
                 mutant(

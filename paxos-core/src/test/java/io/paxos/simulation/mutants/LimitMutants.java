@@ -14,7 +14,7 @@ final class LimitMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("early-results-of-a-copy", "S21", "a caller gets the large result of another process")
-                        .in("AppliedProgress", "parts.session.showsAnotherProcess(early)", "false")
+                        .in("AppliedProgress", "session.showsAnotherProcess(early)", "false")
                         .caughtBy(
                                 "DriverTest#earlyResultsOfAnotherProcessReachNoCaller",
                                 "simulated results are too small to leave before their report"),

@@ -55,8 +55,8 @@ final class LogReaderMutants {
                 Mutant.of("snapshot-before-the-mark", "R9", "a restart right after a snapshot trims the whole log")
                         .in(
                                 "SnapshotCoordinator",
-                                "parts.mark.await(slot, ports::resumeWrite,",
-                                "ports.resumeWrite(); if (false) parts.mark.await(slot, ports::resumeWrite,")
+                                "mark.await(slot, files::resumeWrite,",
+                                "files.resumeWrite(); if (false) mark.await(slot, files::resumeWrite,")
                         .inRunsWithLogReaders(),
                 Mutant.of("full-disk-skips-the-mark", "R9", "a restart after a full disk trims the retained log")
                         .in(

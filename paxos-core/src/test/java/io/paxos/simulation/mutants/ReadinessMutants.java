@@ -14,12 +14,12 @@ final class ReadinessMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("ready-while-fetching-state", "V7", "a node compares its state only with its own log")
-                        .in(JUDGE, "parts.feed.knownChosen() < trimmedSlot || ", "")
+                        .in(JUDGE, "feed.knownChosen() < trimmedSlot || ", "")
                         .in(JUDGE, "if (lag.isLate()) {", "if (false) {")
                         .in(JUDGE, "!lag.isReturning() && ", "")
                         .inRunsWithLongCatchUp(),
                 Mutant.of("ready-after-pause", "V7", "a paused process is ready while it applies a long log")
-                        .in(JUDGE, " || parts.clock.wasPaused()", "")
+                        .in(JUDGE, " || clock.wasPaused()", "")
                         .inRunsWithLongCatchUp(),
                 Mutant.of("waiting-voter-takes-over", "V7", "the last node that applies commands is restartable")
                         .in("VoterSurvey", "silent.remove(voter) && !canLead", "silent.remove(voter) && false")

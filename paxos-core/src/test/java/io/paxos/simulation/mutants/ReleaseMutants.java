@@ -69,7 +69,7 @@ final class ReleaseMutants {
                                         "hold-forgotten-at-start",
                                         "C9",
                                         "a node admits a held command before it has applied its log")
-                                .in(AGREEMENT, "parts.session.isOpen(),", "true,")
+                                .in(AGREEMENT, "session.isOpen(),", "true,")
                                 .caughtBy(
                                         AGREEMENT_TEST + "aRestartedNodeDecidesOnlyAfterItHasAppliedItsLog",
                                         "it needs an outdated report, and a command before the replay ends"),
@@ -85,7 +85,7 @@ final class ReleaseMutants {
                                         "no-rise-on-demand",
                                         "C9",
                                         "a new command waits although all members have its release")
-                                .in(AGREEMENT, "riseFor(parts.session.awaitedRelease());", "")
+                                .in(AGREEMENT, "riseFor(session.awaitedRelease());", "")
                                 .caughtBy(
                                         AGREEMENT_TEST + "withoutASettingTheReleaseRisesOnlyAsFarAsACommandNeedsIt",
                                         "a refusal is always safe"),
@@ -164,7 +164,7 @@ final class ReleaseMutants {
                                         "rise-outlasts-rollback",
                                         "C9",
                                         "a cut-off node stops the members that were rolled back")
-                                .in(AGREEMENT, "parts.session.withdrawRises();", "")
+                                .in(AGREEMENT, "session.withdrawRises();", "")
                                 .caughtBy(
                                         AGREEMENT_TEST + "aCutOffNodeDeliversNoRiseAfterTheOthersWereRolledBack",
                                         "runs allow a stop at the rise"))

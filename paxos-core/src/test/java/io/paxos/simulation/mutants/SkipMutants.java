@@ -48,7 +48,7 @@ final class SkipMutants {
                         .in("FailureRecovery", "skips.awaitDecisionsIn(chosen);", "")
                         .caughtBy("BrokenStateMachinesTest#aWitnessServesNoCommandWhileItStoresASkip", SCRIPTED),
                 Mutant.of("witness-serves-before-replay", "C1", "a restarted witness serves a command without its skip")
-                        .in("SkipExchange", "parts.self.isWitness() ? parts.feed.knownChosen() : 0", "0")
+                        .in("SkipExchange", "self.isWitness() ? feed.knownChosen() : 0", "0")
                         .caughtBy(
                                 "BrokenStateMachinesTest#aWitnessThatCrashesBeforeItHasStoredASkipFindsItInItsLog",
                                 SCRIPTED),

@@ -29,7 +29,7 @@ final class SleepMutants {
                 Mutant.of("claim-survives-replica", "V8", "a host keeps the claim of a replica that has ended")
                         .in("TickGate", "presence.end();", ""),
                 Mutant.of("freeze-counts-for-the-disk", "V6", "a frozen host stops the replicas that wait for a write")
-                        .in("TickPort", "parts.disk.unforcedBytes() > 0 ?", "false ?")
+                        .in("TickPort", "disk.unforcedBytes() > 0 ?", "false ?")
                         .caughtBy(
                                 "NodeCoreTest#frozenProcessBetweenRareTicksIsNoStalledDisk",
                                 "a long pause must meet an unforced write on a very crowded host"),

@@ -26,7 +26,7 @@ final class SnapshotMutants {
                                 "EarlySnapshotTest#onlyRegularSnapshotsTrimTheLogEvenAcrossARestart",
                                 "the log is only shorter"),
                 Mutant.of("served-let-go", "R7", "a snapshot is deleted while another member fetches it")
-                        .in("SnapshotCoordinator", "            ports.hold(now);\n", "")
+                        .in("SnapshotCoordinator", "            files.hold(now);\n", "")
                         .caughtBy(
                                 "DriverTest#snapshotIsHeldWhileAMemberFetchesIt",
                                 "the member restarts the transfer, and finishes when the load ends"),

@@ -21,7 +21,7 @@ final class SwitchMutants {
                         .in("FormatSwitch", " && !settings.mayBeOlder(node)", "")
                         .caughtBy(LEADER + "aTransportThatStatesItsOwnVersionCausesNoSwitch", SCRIPTED),
                 Mutant.of("switch-without-absent-member", "V12", "a log switches while a member is being rolled back")
-                        .in("FormatSwitch", "parts.ports.isReachable(node) && ", "")
+                        .in("FormatSwitch", "ports.isReachable(node) && ", "")
                         .caughtBy(LEADER + "anUnreachableMemberMayHaveBeenRolledBack", SCRIPTED),
                 Mutant.of("group-switches-alone", "V12", "a group switches before all hosts are upgraded")
                         .in("FormatSwitch", "if (hasPlacementSwitched != null) {", "if (members == null) {")

@@ -23,7 +23,7 @@ final class TimingMutants {
                         .in("Election", " && leader.owner().node().equals(peer)", "")
                         .caughtBy(EARLY_TEST + "theEndOfAnotherFollowerChangesNothing", ONLY_SLOWER),
                 Mutant.of("late-report-deposes", "P16", "a report on an earlier process ends the new one's leadership")
-                        .in("driver/Driver", "process.boot() >= parts.filter.bootOf(process.self())", "true")
+                        .in("driver/Driver", "process.boot() >= filter.bootOf(process.self())", "true")
                         .caughtBy("EndedPeerTest#aLateReportOnAnEarlierProcessIsIgnored", ONLY_SLOWER),
                 Mutant.of("early-candidates-compete", "P16", "all followers of an ended leader canvass together")
                         .in("EarlyElection", "rank * timing.heartbeatMillis()", "0")

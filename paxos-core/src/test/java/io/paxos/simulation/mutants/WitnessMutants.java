@@ -55,7 +55,7 @@ final class WitnessMutants {
                                 LIMITS + "theLeaderRefusesTheWritesOfAFollowerThatCannotReachTheWitness",
                                 "a run cannot tell these writes from delayed ones"),
                 Mutant.of("witness-trusts-unforced", "M15", "a witness deletes log that a full voter has not forced")
-                        .in("WitnessLog", "(from, progress.knownChosen());", "(from, parts.feed.knownChosen());")
+                        .in("WitnessLog", "(from, progress.knownChosen());", "(from, feed.knownChosen());")
                         .inRunsWithWitness(),
                 Mutant.of("witness-ignores-members", "M15", "a witness does not apply membership changes")
                         .in("LogApplier", "commands.applyToMembers(batch.commands());", "")
@@ -80,7 +80,7 @@ final class WitnessMutants {
                                 STEPS + "aWitnessThatDoubtsTheVotersDoesNotCanvass",
                                 "a later check still prevents its election"),
                 Mutant.of("witness-claims-it-can-lead", "M15", "a leader prefers a witness as its successor")
-                        .in("MemberDuties", "!parts.self.isWitness() && isReady()", "isReady()")
+                        .in("MemberDuties", "!self.isWitness() && isReady()", "isReady()")
                         .caughtBy(
                                 DRIVERS + "aWitnessNeverReportsThatItCanLead",
                                 "the witness still refuses the transfer"),
@@ -102,7 +102,7 @@ final class WitnessMutants {
                         .in(
                                 "WitnessLog",
                                 "return prefixes.isEmpty() ?",
-                                "return prefixes.isEmpty() || !parts.self.isWitness() ?")
+                                "return prefixes.isEmpty() || !self.isWitness() ?")
                         .caughtBy(
                                 DRIVERS + "aWitnessThatIsBeingRemovedStillHoldsTheLog",
                                 "a run checks only the log of the witness"),
@@ -151,10 +151,10 @@ final class WitnessMutants {
                                 HASHES + "aWitnessDoesNotRaiseTheMajorityThatStopsAMember",
                                 "it needs a diverged member"),
                 Mutant.of("witness-takes-commands", "M15", "a witness submits a command whose result it never sees")
-                        .in("Driver", "isAnyKnown() || parts.self.isWitness()", "isAnyKnown()")
+                        .in("Driver", "isAnyKnown() || self.isWitness()", "isAnyKnown()")
                         .caughtBy(DRIVERS + "aWitnessRefusesCommandsAtOnce", "no simulated client uses the witness"),
                 Mutant.of("witness-serves-reads", "M15", "a witness reads its empty state")
-                        .in("Driver", "if (parts.self.isWitness()) { read.reader()", "if (false) { read.reader()")
+                        .in("Driver", "if (self.isWitness()) { read.reader()", "if (false) { read.reader()")
                         .caughtBy(
                                 NODES + "theEmptyStateOfAWitnessReachesNoReadAndNoRestore",
                                 "no simulated client uses the witness"),

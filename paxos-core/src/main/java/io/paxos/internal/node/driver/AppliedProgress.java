@@ -6,17 +6,24 @@ import io.paxos.internal.node.apply.EarlyResults;
 import io.paxos.internal.node.apply.InstallResult;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.apply.RestorePoint;
+import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.read.LoadTracker;
 import io.paxos.internal.node.driver.read.RetainedLog;
 import io.paxos.internal.node.driver.state.DivergenceDetector;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.Replica;
 
 /** Passes each advance of the state machine to the parts that depend on it. Used only by the driver's thread. */
 final class AppliedProgress {
 
-    private final DriverParts parts;
+    private final Replica replica;
+    private final EffectExecutor core;
+    private final PauseAwareClock clock;
+    private final ApplyFeed feed;
+    private final BriefIterations brief;
+    private final NodeSession session;
     private final SnapshotCoordinator snapshots;
     private final RetainedLog log;
     private final LoadTracker load;
@@ -27,13 +34,23 @@ final class AppliedProgress {
     private long nextExpiryMillis = Long.MAX_VALUE;
 
     AppliedProgress(
-            DriverParts parts,
+            Replica replica,
+            EffectExecutor core,
+            PauseAwareClock clock,
+            ApplyFeed feed,
+            BriefIterations brief,
+            NodeSession session,
             SnapshotCoordinator snapshots,
             RetainedLog log,
             LoadTracker load,
             MemberDuties duties,
             DivergenceDetector divergenceDetector) {
-        this.parts = parts;
+        this.replica = replica;
+        this.core = core;
+        this.clock = clock;
+        this.feed = feed;
+        this.brief = brief;
+        this.session = session;
         this.snapshots = snapshots;
         this.log = log;
         this.load = load;
@@ -42,21 +59,21 @@ final class AppliedProgress {
     }
 
     void onApplied(AppliedReport report) {
-        if (parts.core.isStopped()) {
+        if (core.isStopped()) {
             return;
         }
-        if (parts.session.showsAnotherProcess(report)) {
-            parts.core.stopAsCopy(parts.session.reasonToStopAsCopy());
+        if (session.showsAnotherProcess(report)) {
+            core.stopAsCopy(session.reasonToStopAsCopy());
             return;
         }
-        parts.brief.onSlotInput();
+        brief.onSlotInput();
         snapshots.onApplied(report);
         load.onStateChanged(report.hasOwnSession());
-        parts.feed.applied(report.slot(), report.bytes());
+        feed.applied(report.slot(), report.bytes());
         log.setIndex(report.logIndex());
-        parts.session.onApplied(report, parts.clock.iterationMillis());
-        if (report.agreedTimeMillis() > parts.replica.agreedTimeMillis()) {
-            parts.core.step(new Event.TimeApplied(report.agreedTimeMillis()));
+        session.onApplied(report, clock.iterationMillis());
+        if (report.agreedTimeMillis() > replica.agreedTimeMillis()) {
+            core.step(new Event.TimeApplied(report.agreedTimeMillis()));
         }
         reportNextExpiry(report.nothingExpiresBeforeMillis());
         duties.members().onApplied(report.members());
@@ -65,13 +82,13 @@ final class AppliedProgress {
     }
 
     void onEarlyResults(EarlyResults early) {
-        if (parts.core.isStopped()) {
+        if (core.isStopped()) {
             return;
         }
-        if (parts.session.showsAnotherProcess(early)) {
-            parts.core.stopAsCopy(parts.session.reasonToStopAsCopy());
+        if (session.showsAnotherProcess(early)) {
+            core.stopAsCopy(session.reasonToStopAsCopy());
         } else {
-            parts.session.onEarlyResults(early, parts.clock.iterationMillis());
+            session.onEarlyResults(early, clock.iterationMillis());
         }
     }
 
@@ -87,7 +104,7 @@ final class AppliedProgress {
     private void reportNextExpiry(long agreedMillis) {
         if (agreedMillis != nextExpiryMillis) {
             nextExpiryMillis = agreedMillis;
-            parts.core.step(new Event.NextExpiry(agreedMillis));
+            core.step(new Event.NextExpiry(agreedMillis));
         }
     }
 }

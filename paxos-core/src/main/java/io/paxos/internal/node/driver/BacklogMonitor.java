@@ -25,7 +25,9 @@ final class BacklogMonitor {
     /** The first and the latest report of an uninterrupted backlog. */
     private record Period(long firstMillis, long lastMillis) {}
 
-    private final DriverParts parts;
+    private final PauseAwareClock clock;
+    private final FrameSender outbox;
+    private final DriverPorts ports;
     private final Timing timing;
     private final Consumer<NodeId> listener;
     private final Consumer<Event.LinkCongested> congestionListener;
@@ -33,9 +35,17 @@ final class BacklogMonitor {
     private long pollAtMillis;
 
     /** @param listener receives the peer of each report of a backlog */
-    BacklogMonitor(DriverParts parts, Consumer<NodeId> listener, Consumer<Event.LinkCongested> congestionListener) {
-        this.parts = parts;
-        this.timing = parts.options.timing();
+    BacklogMonitor(
+            PauseAwareClock clock,
+            FrameSender outbox,
+            DriverPorts ports,
+            Timing timing,
+            Consumer<NodeId> listener,
+            Consumer<Event.LinkCongested> congestionListener) {
+        this.clock = clock;
+        this.outbox = outbox;
+        this.ports = ports;
+        this.timing = timing;
         this.listener = listener;
         this.congestionListener = congestionListener;
     }
@@ -49,7 +59,7 @@ final class BacklogMonitor {
             }
             return;
         }
-        long nowMillis = parts.clock.iterationMillis();
+        long nowMillis = clock.iterationMillis();
         if (nowMillis < pollAtMillis) {
             return;
         }
@@ -58,10 +68,10 @@ final class BacklogMonitor {
         if (!periods.isEmpty()) {
             periods.values().removeIf(period -> nowMillis - period.lastMillis >= timing.electionTimeoutMinMillis());
         }
-        Set<NodeId> senders = parts.ports.backloggedPeers();
+        Set<NodeId> senders = ports.backloggedPeers();
         if (!senders.isEmpty()) {
             for (NodeId sender : new TreeSet<>(senders)) {
-                parts.outbox.send(sender, new Message.Receiving());
+                outbox.send(sender, new Message.Receiving());
                 report(sender);
             }
         }
@@ -69,7 +79,7 @@ final class BacklogMonitor {
     }
 
     private void reportCongestion() {
-        Map<NodeId, Duration> delays = parts.ports.congestedPeers();
+        Map<NodeId, Duration> delays = ports.congestedPeers();
         if (!delays.isEmpty()) {
             new TreeMap<>(delays)
                     .forEach((peer, delay) ->
@@ -79,7 +89,7 @@ final class BacklogMonitor {
 
     /** Records a backlog on the link to or from the peer. */
     void report(NodeId peer) {
-        long nowMillis = parts.clock.iterationMillis();
+        long nowMillis = clock.iterationMillis();
         Period known = periods.get(peer);
         periods.put(peer, new Period(known == null ? nowMillis : known.firstMillis, nowMillis));
         listener.accept(peer);

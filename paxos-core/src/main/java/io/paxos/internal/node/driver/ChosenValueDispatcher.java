@@ -9,6 +9,7 @@ import io.paxos.internal.node.driver.read.LogReads;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.node.driver.state.StateComparison;
 import io.paxos.internal.protocol.Notice;
+import io.paxos.internal.protocol.Replica;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChosenValueDispatcher {
 
-    private final DriverParts parts;
+    private final Replica replica;
+    private final PauseAwareClock clock;
+    private final FrameSender outbox;
+    private final WorkerPorts workers;
     private final ApplyFeed feed;
     private final CommitTimeline timeline;
     private final SnapshotCoordinator snapshots;
@@ -42,23 +46,31 @@ final class ChosenValueDispatcher {
     private long feedReadId;
 
     ChosenValueDispatcher(
-            DriverParts parts,
+            Replica replica,
+            PauseAwareClock clock,
+            FrameSender outbox,
+            ApplyFeed feed,
+            WorkerPorts workers,
+            DriverOptions options,
             CommitTimeline timeline,
             SnapshotCoordinator snapshots,
             LogReads logReads,
             LostSlotProbe lostSlot,
             FailureRecovery failures,
             StateComparison comparison) {
-        this.parts = parts;
-        this.feed = parts.feed;
+        this.replica = replica;
+        this.clock = clock;
+        this.outbox = outbox;
+        this.workers = workers;
+        this.feed = feed;
         this.timeline = timeline;
         this.snapshots = snapshots;
         this.logReads = logReads;
         this.lostSlot = lostSlot;
         this.failures = failures;
         this.comparison = comparison;
-        this.retryMillis = parts.options.timing().heartbeatMillis();
-        this.pageSlotsMax = parts.options.limits().pageSlotsMax();
+        this.retryMillis = options.timing().heartbeatMillis();
+        this.pageSlotsMax = options.limits().pageSlotsMax();
     }
 
     /** Delivers newly chosen slots, which must continue the previous ones. */
@@ -95,10 +107,10 @@ final class ChosenValueDispatcher {
     /** Reads the next page for the state machine, if it lags and its backlog has capacity. */
     void readForApply() {
         releaseWaiting();
-        JournalRead read = feed.nextRead(lastReadId + 1, parts.clock.iterationMillis());
+        JournalRead read = feed.nextRead(lastReadId + 1, clock.iterationMillis());
         if (read != null) {
             feedReadId = ++lastReadId;
-            parts.workers.readChosen(read);
+            workers.readChosen(read);
         }
     }
 
@@ -120,7 +132,7 @@ final class ChosenValueDispatcher {
     private void begin(@Nullable JournalRead read) {
         if (read != null) {
             lastReadId++;
-            parts.workers.readChosen(read);
+            workers.readChosen(read);
         }
     }
 
@@ -140,7 +152,7 @@ final class ChosenValueDispatcher {
         snapshots.onCatchUpRead(first);
         lastReadId++;
         catchUpReads.put(lastReadId, request);
-        parts.workers.readChosen(new JournalRead(lastReadId, new SlotRange(first, last), parts.replica.pageBytes()));
+        workers.readChosen(new JournalRead(lastReadId, new SlotRange(first, last), replica.pageBytes()));
         return true;
     }
 
@@ -156,7 +168,7 @@ final class ChosenValueDispatcher {
     /** Delivers the result of a journal read to the component or member that has requested it. */
     void onPageRead(JournalRead read, List<Proposal> chosen) {
         if (read.id() == feedReadId) {
-            apply(feed.onPageRead(chosen, parts.clock.iterationMillis() + retryMillis));
+            apply(feed.onPageRead(chosen, clock.iterationMillis() + retryMillis));
             return;
         }
         logReads.onPageRead(read, chosen);
@@ -165,7 +177,7 @@ final class ChosenValueDispatcher {
         Notice.CatchUpRead request = catchUpReads.remove(read.id());
         if (request != null && failures.skips().mayReceive(request.to(), chosen)) {
             long first = request.slots().first();
-            parts.outbox.send(
+            outbox.send(
                     request.to(),
                     new Message.CatchUpPage(request.nonce(), first, chosen, snapshots.floor(), feed.knownChosen()));
         }

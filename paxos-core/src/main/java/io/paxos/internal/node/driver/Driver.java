@@ -2,6 +2,7 @@
 package io.paxos.internal.node.driver;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.Founding;
@@ -19,6 +20,8 @@ import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.node.client.RetryBackoff;
+import io.paxos.internal.node.driver.command.CommandFeeder;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.command.OutcomeQueries;
@@ -49,7 +52,9 @@ import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Frame;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.transport.CopyRefusal;
@@ -81,7 +86,18 @@ public final class Driver {
 
     private final long boot;
     private final SubmissionLimiter limiter;
-    private final DriverParts parts;
+    private final MemberId self;
+    private final DriverPorts ports;
+    private final WorkerPorts workers;
+
+    // The core, and the parts that carry a command to it and from it. They know nothing of the parts below.
+    private final Replica replica;
+    private final DriverTime time;
+    private final FrameFilter filter;
+    private final FrameSender outbox;
+    private final ForcedMark mark;
+    private final BriefIterations brief;
+    private final CommandFeeder commandFeeder;
     private final EffectExecutor core;
     private final PauseAwareClock clock;
     private final DiskMonitor disk;
@@ -134,43 +150,152 @@ public final class Driver {
             long seed) {
         this.boot = recovered.boot();
         this.limiter = limiter;
-        this.parts = new DriverParts(replica, recovered, restored, options, limiter, ports, workers, seed);
-        this.core = parts.core;
-        this.clock = parts.clock;
-        this.disk = parts.disk;
-        this.feed = parts.feed;
-        this.session = parts.session;
-        this.leaderMonitor = parts.leaderMonitor;
+        this.replica = replica;
+        this.self = recovered.self();
+        this.ports = ports;
+        this.workers = workers;
+        Timing timing = options.timing();
+        this.clock = new PauseAwareClock(timing.electionTimeoutMinMillis(), timing.heartbeatMillis());
+        this.filter = new FrameFilter(self.node(), peer -> ports.frameVersion(peer) >= FrameFormat.MEMBERSHIP_VERSION);
+        this.disk = new DiskMonitor(options, clock);
+        this.outbox = new FrameSender(recovered, ports);
+        this.time = new DriverTime(self.node(), outbox::send);
+        this.mark = new ForcedMark(recovered, clock);
+        this.core = new EffectExecutor(replica, self, outbox, time, disk, mark, ports, workers);
+        this.leaderMonitor = new LeaderMonitor(self, clock, timing.heartbeatMillis());
+        this.feed = new ApplyFeed(
+                restored.slot(),
+                recovered.knownChosen(),
+                options.applyBacklogBytesMax(),
+                options.limits().pageBytesMax(),
+                options.limits().pageSlotsMax());
+        this.brief = new BriefIterations(disk, feed, timing.tickMillis());
+        // Commands travel in chunks. A leader accepts a chunk only as a whole, so it must fit into the leader's queue.
+        int chunkBytesMax =
+                (int) Math.min(options.limits().pageBytesMax(), options.limits().pendingBytesMax());
+        this.session = new NodeSession(
+                SessionId.ofNode(self),
+                recovered.boot(),
+                new SplittableRandom(seed + 3).nextLong(1, Long.MAX_VALUE),
+                chunkBytesMax,
+                limiter,
+                new RetryBackoff(options.retryMillis(), options.retryMillisMax(), seed));
+        this.commandFeeder = new CommandFeeder(core, session, clock, chunkBytesMax, options.timing());
+
         this.reads = new ReadScheduler(
                 core::stepAndDrain,
                 workers::read,
-                options.timing().retransmitMillis(),
+                timing.retransmitMillis(),
                 new SplittableRandom(~seed).nextLong(1, 1L << 62));
-        this.timeline = new CommitTimeline(parts.time, session, reads, restored.commitMicros());
+        this.timeline = new CommitTimeline(time, session, reads, restored.commitMicros());
         feed.setGate(timeline);
-        this.load = new LoadTracker(recovered, restored, options.timing().electionTimeoutMaxMillis());
+        this.load = new LoadTracker(recovered, restored, timing.electionTimeoutMaxMillis());
         LongSupplier lowestLostSlot = () -> replica.status().unknownSlot();
-        this.log = new RetainedLog(recovered, options.retention(), ports, workers, parts.mark, feed, lowestLostSlot);
-        this.logReads = new LogReads(parts, log);
-        this.snapshots = new SnapshotCoordinator(parts, recovered, restored, log, this::onSnapshotInstalled, seed);
+        this.log = new RetainedLog(recovered, options.retention(), ports, workers, mark, feed, lowestLostSlot);
+        this.logReads = new LogReads(self, clock, feed, workers, log, options.limits());
+        this.snapshots = new SnapshotCoordinator(
+                self,
+                core,
+                clock,
+                outbox,
+                mark,
+                feed,
+                session,
+                ports,
+                workers,
+                options,
+                recovered,
+                restored,
+                log,
+                this::onSnapshotInstalled,
+                seed);
         this.divergenceDetector = new DivergenceDetector(
-                parts.self,
+                self,
                 options.retryMillis(),
-                parts.outbox::send,
-                new HashComparison(parts.self, snapshots.divergenceRules(), ports::onDiverged, this::stopAsDiverged));
+                outbox::send,
+                new HashComparison(self, snapshots.divergenceRules(), ports::onDiverged, this::stopAsDiverged));
         divergenceDetector.onRestored(restored.slot());
-        this.comparison = new StateComparison(parts, snapshots, boot);
-        var lostSlot = new LostSlotProbe(
-                core::stepAndDrain, lowestLostSlot, clock, options.timing().heartbeatMillis());
-        this.duties = new MemberDuties(parts, recovered, restored, release, snapshots, divergenceDetector, reads);
-        this.failures = new FailureRecovery(parts, duties, boot, snapshots::floor);
+        this.comparison = new StateComparison(
+                self, replica, clock, outbox, leaderMonitor, feed, ports, workers, options, snapshots, boot);
+        var lostSlot = new LostSlotProbe(core::stepAndDrain, lowestLostSlot, clock, timing.heartbeatMillis());
+        this.duties = new MemberDuties(
+                self,
+                replica,
+                core,
+                clock,
+                time,
+                filter,
+                outbox,
+                disk,
+                leaderMonitor,
+                feed,
+                session,
+                commandFeeder,
+                ports,
+                options,
+                recovered,
+                restored,
+                release,
+                snapshots,
+                divergenceDetector,
+                reads);
+        this.failures = new FailureRecovery(
+                self,
+                replica,
+                core,
+                clock,
+                outbox,
+                leaderMonitor,
+                feed,
+                session,
+                commandFeeder,
+                ports,
+                workers,
+                options,
+                duties,
+                boot,
+                snapshots::floor);
         duties.service().connect(failures::isActive, load::isLoading);
-        this.chosenDispatcher =
-                new ChosenValueDispatcher(parts, timeline, snapshots, logReads, lostSlot, failures, comparison);
-        this.messages = new MessageRouter(parts, snapshots, divergenceDetector, comparison, duties, failures);
-        this.progress = new AppliedProgress(parts, snapshots, log, load, duties, divergenceDetector);
+        this.chosenDispatcher = new ChosenValueDispatcher(
+                replica,
+                clock,
+                outbox,
+                feed,
+                workers,
+                options,
+                timeline,
+                snapshots,
+                logReads,
+                lostSlot,
+                failures,
+                comparison);
+        this.messages = new MessageRouter(
+                core,
+                clock,
+                time,
+                filter,
+                outbox,
+                disk,
+                leaderMonitor,
+                commandFeeder,
+                ports,
+                timing,
+                snapshots,
+                divergenceDetector,
+                comparison,
+                duties,
+                failures);
+        this.progress = new AppliedProgress(
+                replica, core, clock, feed, brief, session, snapshots, log, load, duties, divergenceDetector);
         this.tickPort = new TickPort(
-                parts,
+                self,
+                replica,
+                core,
+                clock,
+                disk,
+                leaderMonitor,
+                brief,
+                session,
                 List.of(
                         this::dueMillis,
                         session::dueMillis,
@@ -178,8 +303,21 @@ public final class Driver {
                         logReads::dueMillis,
                         divergenceDetector::dueMillis),
                 this::urgentMillis);
-        core.setOwner(new EffectRouter(parts, snapshots, chosenDispatcher, reads, duties));
-        parts.outbox.setSnapshotStatusSource(snapshots::status);
+        core.setOwner(new EffectRouter(
+                core,
+                clock,
+                filter,
+                leaderMonitor,
+                brief,
+                session,
+                commandFeeder,
+                ports,
+                workers,
+                snapshots,
+                chosenDispatcher,
+                reads,
+                duties));
+        outbox.setSnapshotStatusSource(snapshots::status);
     }
 
     /**
@@ -187,8 +325,8 @@ public final class Driver {
      *
      * @param pauseCommand see {@link io.paxos.internal.node.apply.LogRules#pauseCommand}
      */
-    public void useTime(NodeTime time, LockPauses.Encoder pauseCommand) {
-        parts.time.use(time);
+    public void useTime(NodeTime nodeTime, LockPauses.Encoder pauseCommand) {
+        time.use(nodeTime);
         timeline.pauseLocksWith(pauseCommand);
     }
 
@@ -210,7 +348,7 @@ public final class Driver {
         }
         snapshots.setTime(nowMillis);
         boolean timeAdvanced = clock.advance(nowMillis);
-        hasSkippedTimers = parts.brief.begin(mayBeBrief && !clock.wasPaused(), nowMillis);
+        hasSkippedTimers = brief.begin(mayBeBrief && !clock.wasPaused(), nowMillis);
         if (hasSkippedTimers) {
             core.step(new Event.ClockAdvanced(clock.coreMillis()));
             return;
@@ -230,13 +368,13 @@ public final class Driver {
     }
 
     public void afterInput() {
-        parts.brief.afterInput();
+        brief.afterInput();
     }
 
     /** Ends an iteration. Returns false if it was brief, and therefore needs no new status. */
     public boolean endIteration() {
-        if (parts.brief.mayEnd() && !duties.rivals().isAnyKnown()) {
-            parts.commandFeeder.endIteration();
+        if (brief.mayEnd() && !duties.rivals().isAnyKnown()) {
+            commandFeeder.endIteration();
             return false;
         }
         if (hasSkippedTimers) {
@@ -244,7 +382,7 @@ public final class Driver {
         }
         runDuties();
         boolean isSteady = duties.followsLog() && reads.isEmpty() && logReads.isEmpty() && !failures.hasWork();
-        parts.brief.afterFullIteration(isSteady, tickPort.isCrowded(), clock.iterationMillis());
+        brief.afterFullIteration(isSteady, tickPort.isCrowded(), clock.iterationMillis());
         return true;
     }
 
@@ -265,7 +403,7 @@ public final class Driver {
             duties.endIteration(tickPort.isCrowded());
             failures.endIteration();
         }
-        parts.commandFeeder.endIteration();
+        commandFeeder.endIteration();
         if (!core.isStopped()) {
             snapshots.endIteration();
         }
@@ -289,9 +427,9 @@ public final class Driver {
 
     private void start() {
         started = true;
-        Founding founding = parts.outbox.founding();
+        Founding founding = outbox.founding();
         if (founding != null) {
-            parts.workers.onFounded(founding);
+            workers.onFounded(founding);
         }
         duties.members().publishPeers();
         snapshots.begin(); // needs the clock for its writes, and must precede the first chosen slot
@@ -308,8 +446,8 @@ public final class Driver {
     }
 
     private void pollMark() {
-        parts.mark.endIteration(disk.mayVote(), log.isWanted());
-        if (disk.isCorePaused() && parts.mark.needsWrite()) {
+        mark.endIteration(disk.mayVote(), log.isWanted());
+        if (disk.isCorePaused() && mark.needsWrite()) {
             core.stepAndDrain(new Event.MarkWanted());
         }
     }
@@ -340,7 +478,7 @@ public final class Driver {
                 || !reads.isEmpty()
                 || feed.firstWaiting() != null
                 || !outcomeQueries.isEmpty()
-                || parts.mark.isAwaited();
+                || mark.isAwaited();
     }
 
     private long urgentMillis() {
@@ -366,7 +504,7 @@ public final class Driver {
 
     /** Processes a received frame. */
     public void receive(Frame frame) {
-        parts.brief.onMessage(frame.message());
+        brief.onMessage(frame.message());
         messages.receive(frame);
     }
 
@@ -377,21 +515,21 @@ public final class Driver {
 
     /** See {@link io.paxos.transport.Transport.Receiver#peerEnded}. Ignores a report about an earlier process. */
     public void onPeerEnded(Introduction process) {
-        if (process.boot() >= parts.filter.bootOf(process.self())) {
+        if (process.boot() >= filter.bootOf(process.self())) {
             core.stepAndDrain(new Event.PeerEnded(process.self().node()));
         }
     }
 
     /** Counts frames that were dropped before they reached {@link #receive}. */
     public void onFramesDropped(DropReason reason, long frames) {
-        parts.filter.countDropped(reason, frames);
+        filter.countDropped(reason, frames);
     }
 
     /** Reports that all writes up to this sequence number are durable. */
     public void onForced(long writeSequence) {
-        parts.brief.onSlotInput();
+        brief.onSlotInput();
         core.onForced(writeSequence);
-        Frame page = parts.filter.takeDeferredPage();
+        Frame page = filter.takeDeferredPage();
         if (page != null) {
             receive(page);
         }
@@ -424,7 +562,7 @@ public final class Driver {
      * @param completion called once, within a heartbeat interval after the timeout at the latest; must return at once
      */
     public void changeMembership(MembershipEdits request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
-        if (parts.self.isWitness()) {
+        if (self.isWitness()) {
             completion.accept(new ChangeOutcome.Refused(ChangeOutcome.Reason.INVALID, NodeOutcomes.WITNESS.detail()));
         } else {
             duties.changeMembership(request, timeoutMillis, completion);
@@ -443,14 +581,14 @@ public final class Driver {
 
     /** Submits a step of a split. It has no caller, and is resent until it is applied. */
     public void submitRange(GroupRange range) {
-        parts.session.submitRange(range);
+        session.submitRange(range);
     }
 
     /** On the leader of a lone log, submits a delivery of its messages, unless one is pending. */
     public void submitDelivery(byte[] payload, int requiredRelease, LogRules rules) {
         if (isLeading() && agreement().admitsMessages(requiredRelease)) {
             boolean isCurrent = agreement().allRunThisLibrary();
-            var unused = parts.session.submitExchange(isCurrent ? rules.inNewestFormat(payload) : payload);
+            var unused = session.submitExchange(isCurrent ? rules.inNewestFormat(payload) : payload);
         }
     }
 
@@ -484,7 +622,7 @@ public final class Driver {
         chosenDispatcher.onStateReplaced();
         timeline.onRestored(commitMicros);
         failures.onFailed(open);
-        parts.ports.onApplyFailed(thrown);
+        ports.onApplyFailed(thrown);
     }
 
     /** Returns the receiver of the applying thread's steps after a failure, and of an operator's skip. */
@@ -557,11 +695,11 @@ public final class Driver {
     /** Submits a command through this node's session. */
     public void submit(SubmittedCommand submission) {
         tickPort.onRequest();
-        if (duties.rivals().isAnyKnown() || parts.self.isWitness()) {
+        if (duties.rivals().isAnyKnown() || self.isWitness()) {
             limiter.release(submission.payload().length);
-            submission.completion().complete(parts.self.isWitness() ? NodeOutcomes.WITNESS : RivalClusters.REFUSED);
+            submission.completion().complete(self.isWitness() ? NodeOutcomes.WITNESS : RivalClusters.REFUSED);
         } else {
-            parts.brief.onSlotInput();
+            brief.onSlotInput();
             session.submit(submission, clock.iterationMillis());
         }
     }
@@ -582,7 +720,7 @@ public final class Driver {
         if (!submittedHere || !session.ask(sequence, deadlineMillis, completion)) {
             CommandOutcome unknown = NodeOutcomes.timedOut(submitter, submitterBoot, sequence);
             long lookupId = outcomeQueries.begin(deadlineMillis, completion, unknown);
-            parts.workers.lookUp(new ApplyTask.StatusLookup(lookupId, submitter, submitterBoot, sequence));
+            workers.lookUp(new ApplyTask.StatusLookup(lookupId, submitter, submitterBoot, sequence));
         }
     }
 
@@ -597,14 +735,14 @@ public final class Driver {
      */
     public void submitForClients(List<Command> commands) {
         tickPort.onRequest();
-        parts.brief.onSlotInput();
-        parts.commandFeeder.addClientCommands(commands);
+        brief.onSlotInput();
+        commandFeeder.addClientCommands(commands);
     }
 
     /** Schedules a read. */
     public void read(ReadTask read) {
         tickPort.onRequest();
-        if (parts.self.isWitness()) {
+        if (self.isWitness()) {
             read.reader().failed(ReadFailure.of(ReadFailure.Kind.CLOSED, NodeOutcomes.WITNESS.detail()));
         } else if (failures.isActive()) {
             read.reader().failed(FailureRecovery.READ_REFUSAL);
@@ -631,7 +769,7 @@ public final class Driver {
 
     private void stopAsDiverged(String reason) {
         if (divergedReason == null) {
-            parts.workers.markAsDiverged();
+            workers.markAsDiverged();
             divergedReason = reason;
         }
     }
@@ -672,19 +810,19 @@ public final class Driver {
 
     /** Returns a number that rises with each leader. It is 0 unless this node leads, and has applied earlier slots. */
     public long fencingToken() {
-        long slot = parts.replica.leadershipSlot();
+        long slot = replica.leadershipSlot();
         return feed.applied() >= slot ? slot : 0;
     }
 
     /** Returns the protocol's part of {@link #status()}, which is cheaper than the whole. */
     public ReplicaStatus replicaStatus() {
-        return parts.replica.status();
+        return replica.status();
     }
 
     public DriverStatus status() {
         return new DriverStatus(
-                parts.replica.status(),
-                parts.self,
+                replica.status(),
+                self,
                 boot,
                 feed.applied(),
                 serviceState(),
@@ -697,9 +835,9 @@ public final class Driver {
                 snapshots.status(),
                 divergenceDetector.divergence(),
                 comparison.difference(),
-                parts.replica.isAsleep() ? 0 : leaderMonitor.longestGapMillis(),
+                replica.isAsleep() ? 0 : leaderMonitor.longestGapMillis(),
                 leaderMonitor.lateHeartbeats(),
-                parts.filter.dropped(),
+                filter.dropped(),
                 duties.clusterView(messages.backlogs.slowPeers()),
                 load.isLoading(),
                 divergenceDetector.divergences(),

@@ -4,6 +4,8 @@ package io.paxos.internal.node.driver;
 import io.paxos.internal.message.Message.Heartbeat;
 import io.paxos.internal.model.Founding;
 import io.paxos.internal.model.Proposal;
+import io.paxos.internal.node.driver.command.CommandFeeder;
+import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.read.ReadScheduler;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
@@ -15,7 +17,15 @@ import java.util.List;
  * the core, but {@link #onNotice} may stop it.
  */
 record EffectRouter(
-        DriverParts parts,
+        EffectExecutor core,
+        PauseAwareClock clock,
+        FrameFilter filter,
+        LeaderMonitor leaderMonitor,
+        BriefIterations brief,
+        NodeSession session,
+        CommandFeeder commandFeeder,
+        DriverPorts ports,
+        WorkerPorts workers,
         SnapshotCoordinator snapshots,
         ChosenValueDispatcher chosenDispatcher,
         ReadScheduler reads,
@@ -25,47 +35,44 @@ record EffectRouter(
     void onAdopting(Founding founding) {
         snapshots.setFounding(founding);
         duties.members().onFounded(founding.membership());
-        parts.workers.onFounded(founding);
+        workers.onFounded(founding);
     }
 
     /** Called for each heartbeat that this node sends as leader. */
     void onHeartbeatSent(Heartbeat heartbeat) {
-        parts.leaderMonitor.onHeartbeatSent(heartbeat);
+        leaderMonitor.onHeartbeatSent(heartbeat);
     }
 
     void onChosen(List<Proposal> values) {
-        parts.ports.onChosen(values);
+        ports.onChosen(values);
         chosenDispatcher.onChosen(values);
     }
 
     void onNotice(Notice notice) {
-        parts.brief.onNotice();
+        brief.onNotice();
         if (notice instanceof Notice.LeaderChanged changed) {
-            parts.leaderMonitor.onLeaderChanged(changed);
+            leaderMonitor.onLeaderChanged(changed);
             snapshots.leader(changed.leader().owner().node());
-            parts.commandFeeder.onLeaderChanged(changed.leader().owner().node());
-            reads.leaderChanged(parts.clock.iterationMillis());
-            parts.session.onLeaderChanged(parts.leaderMonitor.takesCommands());
+            commandFeeder.onLeaderChanged(changed.leader().owner().node());
+            reads.leaderChanged(clock.iterationMillis());
+            session.onLeaderChanged(leaderMonitor.takesCommands());
         } else if (notice instanceof Notice.CommandsRefused refused) {
-            if (refused.session().equals(parts.session.id())) {
-                parts.session.onRejectedRemotely(
-                        refused.firstSequence(), refused.reason(), parts.clock.iterationMillis());
+            if (refused.session().equals(session.id())) {
+                session.onRejectedRemotely(refused.firstSequence(), refused.reason(), clock.iterationMillis());
                 return;
             }
-            parts.commandFeeder.onClientRefused(refused.session());
+            commandFeeder.onClientRefused(refused.session());
         } else if (notice instanceof Notice.ReadPointReady ready) {
             boolean byLease = ready.leaseEndMillis() != 0;
-            long leaseEndMillis =
-                    byLease ? parts.clock.iterationMillis() + ready.leaseEndMillis() - parts.clock.coreMillis() : 0;
+            long leaseEndMillis = byLease ? clock.iterationMillis() + ready.leaseEndMillis() - clock.coreMillis() : 0;
             reads.ready(ready.nonce(), ready.point(), leaseEndMillis);
             return;
         } else if (notice instanceof Notice.LocalReadPoint local) {
-            reads.readyLocally(
-                    local, parts.clock.iterationMillis() + local.leaseEndMillis() - parts.clock.coreMillis());
+            reads.readyLocally(local, clock.iterationMillis() + local.leaseEndMillis() - clock.coreMillis());
             return;
         } else if (notice instanceof Notice.CatchUpRead read) {
             if (!chosenDispatcher.readForCatchUp(read)) {
-                parts.filter.countDropped(DropReason.READS_BUSY, 1);
+                filter.countDropped(DropReason.READS_BUSY, 1);
             }
             return;
         } else if (notice instanceof Notice.SnapshotNeeded needed) {
@@ -77,13 +84,13 @@ record EffectRouter(
             return;
         } else if (notice instanceof Notice.MustStop mustStop) {
             if (mustStop.isCopy()) {
-                parts.core.stopAsCopy(mustStop.reason());
+                core.stopAsCopy(mustStop.reason());
             } else {
-                parts.core.stop(mustStop.reason());
+                core.stop(mustStop.reason());
             }
             return;
         }
         duties.onNotice(notice);
-        parts.ports.onNotice(notice);
+        ports.onNotice(notice);
     }
 }

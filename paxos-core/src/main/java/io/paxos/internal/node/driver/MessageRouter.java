@@ -7,19 +7,27 @@ import io.paxos.internal.message.Message.Heartbeat;
 import io.paxos.internal.message.Message.SnapshotPiece;
 import io.paxos.internal.message.Message.SnapshotRequest;
 import io.paxos.internal.message.Message.StateHashes;
+import io.paxos.internal.node.driver.command.CommandFeeder;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.state.DivergenceDetector;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.node.driver.state.StateComparison;
 import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Frame;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 
 /** Passes each frame that the {@link FrameFilter} admits to its handler. Also reports slow and congested links. */
 final class MessageRouter {
-    private final DriverParts parts;
+    private final EffectExecutor core;
+    private final DriverTime time;
+    private final FrameFilter filter;
+    private final FrameSender outbox;
+    private final DiskMonitor disk;
+    private final LeaderMonitor leaderMonitor;
+    private final CommandFeeder commandFeeder;
     private final SnapshotCoordinator snapshots;
     private final DivergenceDetector divergenceDetector;
     private final StateComparison comparison;
@@ -28,29 +36,44 @@ final class MessageRouter {
     final BacklogMonitor backlogs;
 
     MessageRouter(
-            DriverParts parts,
+            EffectExecutor core,
+            PauseAwareClock clock,
+            DriverTime time,
+            FrameFilter filter,
+            FrameSender outbox,
+            DiskMonitor disk,
+            LeaderMonitor leaderMonitor,
+            CommandFeeder commandFeeder,
+            DriverPorts ports,
+            Timing timing,
             SnapshotCoordinator snapshots,
             DivergenceDetector divergenceDetector,
             StateComparison comparison,
             MemberDuties duties,
             FailureRecovery failures) {
-        this.parts = parts;
+        this.core = core;
+        this.time = time;
+        this.filter = filter;
+        this.outbox = outbox;
+        this.disk = disk;
+        this.leaderMonitor = leaderMonitor;
+        this.commandFeeder = commandFeeder;
         this.snapshots = snapshots;
         this.divergenceDetector = divergenceDetector;
         this.comparison = comparison;
         this.duties = duties;
         this.failures = failures;
-        this.backlogs = new BacklogMonitor(parts, this::onBacklog, this::onCongestion);
+        this.backlogs = new BacklogMonitor(clock, outbox, ports, timing, this::onBacklog, this::onCongestion);
     }
 
     void receive(Frame frame) {
-        if (parts.disk.isBlocked()) { // replies would pile up behind the write that waits for space
-            parts.filter.countDropped(DropReason.JOURNAL_FULL, 1);
+        if (disk.isBlocked()) { // replies would pile up behind the write that waits for space
+            filter.countDropped(DropReason.JOURNAL_FULL, 1);
             return;
         }
         duties.rivals().onFrame(frame);
-        long knownBoot = parts.filter.bootOf(frame.sender());
-        if (parts.filter.admits(frame, parts.outbox.founding(), parts.disk.isBehind(), !parts.disk.mayVote())) {
+        long knownBoot = filter.bootOf(frame.sender());
+        if (filter.admits(frame, outbox.founding(), disk.isBehind(), !disk.mayVote())) {
             if (frame.boot() > knownBoot) {
                 divergenceDetector.onPeerStarted(frame.sender());
                 comparison.onPeerStarted(frame.sender(), frame.boot());
@@ -58,13 +81,13 @@ final class MessageRouter {
                 failures.skips().onPeerStarted(frame.sender().node());
                 if (knownBoot > 0) {
                     duties.autoJoin().onPeerRestarted(frame.sender());
-                    parts.core.step(new Event.PeerStarted(frame.sender()));
+                    core.step(new Event.PeerStarted(frame.sender()));
                 }
             }
             duties.autoJoin().onFrame(frame);
             route(frame.sender(), frame.message());
-        } else if (parts.filter.revealsSecondFounding(frame, parts.outbox.founding())) {
-            parts.core.stop(FrameFilter.secondFoundingReason(frame.sender().node()));
+        } else if (filter.revealsSecondFounding(frame, outbox.founding())) {
+            core.stop(FrameFilter.secondFoundingReason(frame.sender().node()));
         }
     }
 
@@ -72,7 +95,7 @@ final class MessageRouter {
     private void route(MemberId from, Message message) {
         if (message instanceof SnapshotRequest request) {
             if (!snapshots.onRequest(from, request)) {
-                parts.filter.countDropped(DropReason.READS_BUSY, 1);
+                filter.countDropped(DropReason.READS_BUSY, 1);
             }
         } else if (message instanceof Message.SnapshotOrder order) {
             snapshots.onOrder(from.node(), order);
@@ -91,36 +114,36 @@ final class MessageRouter {
         } else if (message instanceof Message.FailedAt request) {
             failures.promises().onRequest(request);
         } else if (message instanceof Message.Forward forward) {
-            parts.core.stepAndDrain(new Event.MessageArrived(from, parts.time.takeTime(forward)));
+            core.stepAndDrain(new Event.MessageArrived(from, time.takeTime(forward)));
         } else if (message instanceof Message.ClockReading reading) {
-            parts.time.onReading(from.node(), reading);
+            time.onReading(from.node(), reading);
         } else if (message instanceof Message.Receiving) {
             backlogs.report(from.node());
-            parts.commandFeeder.onOutboundBacklog(from.node());
+            commandFeeder.onOutboundBacklog(from.node());
         } else if (!(message instanceof AppliedDigest
                         || message instanceof Message.Beat
-                        || (message instanceof Message.Declaration && parts.outbox.founding() != null)
+                        || (message instanceof Message.Declaration && outbox.founding() != null)
                         || message instanceof Message.Relayed)
                 && !duties.take(from, message)) {
             if (message instanceof Heartbeat heartbeat) {
-                parts.leaderMonitor.onHeartbeatReceived(heartbeat);
+                leaderMonitor.onHeartbeatReceived(heartbeat);
             } else if (message instanceof Message.CatchUpPage page) {
                 snapshots.onPage(from.node(), page);
             } else if (message instanceof Message.ForwardRefused || message instanceof Message.ClientRefused) {
-                parts.commandFeeder.onForwardRefused();
+                commandFeeder.onForwardRefused();
             }
-            parts.core.stepAndDrain(new Event.MessageArrived(from, message));
+            core.stepAndDrain(new Event.MessageArrived(from, message));
         }
     }
 
     private void onBacklog(NodeId peer) {
-        parts.core.stepAndDrain(new Event.LinkBacklogged(peer));
-        parts.commandFeeder.onBacklog(peer);
+        core.stepAndDrain(new Event.LinkBacklogged(peer));
+        commandFeeder.onBacklog(peer);
         snapshots.onBacklog(peer);
     }
 
     private void onCongestion(Event.LinkCongested link) {
-        parts.core.stepAndDrain(link);
-        parts.commandFeeder.onCongestion(link);
+        core.stepAndDrain(link);
+        commandFeeder.onCongestion(link);
     }
 }

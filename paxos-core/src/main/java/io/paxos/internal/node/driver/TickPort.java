@@ -3,10 +3,13 @@ package io.paxos.internal.node.driver;
 
 import io.paxos.internal.message.Claim;
 import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.protocol.ElectionNeed;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.HostView;
+import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.SlotPace;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +28,14 @@ public final class TickPort {
         long dueMillis();
     }
 
-    private final DriverParts parts;
+    private final MemberId self;
+    private final Replica replica;
+    private final EffectExecutor core;
+    private final PauseAwareClock clock;
+    private final DiskMonitor disk;
+    private final LeaderMonitor leaderMonitor;
+    private final BriefIterations brief;
+    private final NodeSession session;
 
     private final List<Timed> timed;
     private final Timed urgent;
@@ -35,8 +45,25 @@ public final class TickPort {
     private boolean isRequested;
 
     /** @param urgent the timers that must fire on time even while ticks are rare */
-    TickPort(DriverParts parts, List<Timed> timed, Timed urgent) {
-        this.parts = parts;
+    TickPort(
+            MemberId self,
+            Replica replica,
+            EffectExecutor core,
+            PauseAwareClock clock,
+            DiskMonitor disk,
+            LeaderMonitor leaderMonitor,
+            BriefIterations brief,
+            NodeSession session,
+            List<Timed> timed,
+            Timed urgent) {
+        this.self = self;
+        this.replica = replica;
+        this.core = core;
+        this.clock = clock;
+        this.disk = disk;
+        this.leaderMonitor = leaderMonitor;
+        this.brief = brief;
+        this.session = session;
         this.urgent = urgent;
 
         this.timed = timed;
@@ -58,8 +85,8 @@ public final class TickPort {
      * write is unforced and the gap exceeds the plan. A frozen process would otherwise look like a stalled disk.
      */
     public void onSlept(long untilMillis, Duration planned) {
-        parts.clock.onSlept(parts.disk.unforcedBytes() > 0 ? planned.toMillis() : Long.MAX_VALUE);
-        parts.leaderMonitor.onTickSkipped(untilMillis);
+        clock.onSlept(disk.unforcedBytes() > 0 ? planned.toMillis() : Long.MAX_VALUE);
+        leaderMonitor.onTickSkipped(untilMillis);
     }
 
     /** Records a command or a read. */
@@ -69,13 +96,13 @@ public final class TickPort {
 
     /** Precedes the inputs of an iteration. */
     void beginIteration() {
-        if (parts.replica.isAsleep() || isCrowded()) {
-            parts.leaderMonitor.onHeartbeatsReplaced();
+        if (replica.isAsleep() || isCrowded()) {
+            leaderMonitor.onHeartbeatsReplaced();
         }
         if (isViewNew) {
             isViewNew = false;
 
-            parts.core.stepAndDrain(new Event.HostViewChanged(view));
+            core.stepAndDrain(new Event.HostViewChanged(view));
         }
     }
 
@@ -83,18 +110,18 @@ public final class TickPort {
     void endIteration() {
         if (hasPermit) {
             hasPermit = false;
-            parts.core.stepAndDrain(new Event.ElectionPermitted());
+            core.stepAndDrain(new Event.ElectionPermitted());
         }
-        isRequested &= !parts.leaderMonitor.isKnown();
+        isRequested &= !leaderMonitor.isKnown();
     }
 
     /** Whether the replica expects no message, so that a slow link does not concern it. */
     boolean expectsNoMessage() {
-        return parts.replica.millisUntilDue() > 0 && !parts.session.awaitsLeader();
+        return replica.millisUntilDue() > 0 && !session.awaitsLeader();
     }
 
     boolean isCanvassing() {
-        return parts.replica.isCanvassing();
+        return replica.isCanvassing();
     }
 
     /** Returns the other voters that are known to run. */
@@ -107,19 +134,19 @@ public final class TickPort {
     }
 
     public Claim claim() {
-        return parts.core.isStopped() ? Claim.NONE : parts.replica.claim();
+        return core.isStopped() ? Claim.NONE : replica.claim();
     }
 
     public SlotPace pace() {
-        return parts.replica.pace();
+        return replica.pace();
     }
 
     public Incarnation incarnation() {
-        return parts.self.incarnation();
+        return self.incarnation();
     }
 
     public List<NodeId> otherVoters() {
-        return parts.replica.otherVoters();
+        return replica.otherVoters();
     }
 
     /** Returns whether a caller has found no leader here. */
@@ -128,16 +155,16 @@ public final class TickPort {
     }
 
     public ElectionNeed electionNeed() {
-        return parts.replica.electionNeed(isRequested);
+        return replica.electionNeed(isRequested);
     }
 
     /** Returns for how long the driver needs no iteration without an input: 0, or up to {@code Long.MAX_VALUE}. */
     public long millisUntilDue() {
-        long millis = parts.replica.millisUntilDue();
+        long millis = replica.millisUntilDue();
         for (int i = 0; i < timed.size() && millis > 0; i++) {
             long dueMillis = timed.get(i).dueMillis();
             if (dueMillis != Long.MAX_VALUE) {
-                millis = Math.min(millis, Math.max(0, dueMillis) - parts.clock.iterationMillis());
+                millis = Math.min(millis, Math.max(0, dueMillis) - clock.iterationMillis());
             }
         }
         return Math.max(0, millis);
@@ -148,9 +175,9 @@ public final class TickPort {
      * whose answers are inputs. Its repetitions and its sleep are late.
      */
     public long tolerablePauseMillis() {
-        if (parts.brief.hadSlotInput() || !parts.replica.toleratesRareTicks()) {
+        if (brief.hadSlotInput() || !replica.toleratesRareTicks()) {
             return 0;
         }
-        return Math.max(0, Math.max(0, urgent.dueMillis()) - parts.clock.iterationMillis());
+        return Math.max(0, Math.max(0, urgent.dueMillis()) - clock.iterationMillis());
     }
 }

@@ -84,8 +84,8 @@ class AutoJoinSimulationTest {
                 new Guard("node.driver.member.AutoJoin", "changes.withdraw(openRequest);", "", ""),
                 new Guard(
                         "node.driver.member.AutoJoin",
-                        "parts.outbox.send(node, own)",
-                        "parts.outbox.send(node, new Declaration(declared, List.of(), hasVoted))",
+                        "outbox.send(node, own)",
+                        "outbox.send(node, new Declaration(declared, List.of(), hasVoted))",
                         "still hears"),
                 new Guard(
                         "protocol.FoundingAgreement",

@@ -9,8 +9,17 @@ import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.ReadFailure;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.EffectExecutor;
+import io.paxos.internal.node.driver.FrameSender;
 import io.paxos.internal.node.driver.JournalRead;
+import io.paxos.internal.node.driver.LeaderMonitor;
+import io.paxos.internal.node.driver.PauseAwareClock;
+import io.paxos.internal.node.driver.WorkerPorts;
+import io.paxos.internal.node.driver.command.CommandFeeder;
+import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.failure.SkipRequest.Result;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.failure.ApplyFailure;
@@ -19,7 +28,9 @@ import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.OpenFailure;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.model.MemberId;
 import io.paxos.model.Position;
 import java.util.List;
 import java.util.Objects;
@@ -66,7 +77,18 @@ public final class FailureRecovery {
         REBUILDING
     }
 
-    private final DriverParts parts;
+    private final MemberId self;
+    private final Replica replica;
+    private final EffectExecutor core;
+    private final PauseAwareClock clock;
+    private final FrameSender outbox;
+    private final LeaderMonitor leaderMonitor;
+    private final ApplyFeed feed;
+    private final NodeSession session;
+    private final CommandFeeder commandFeeder;
+    private final DriverPorts ports;
+    private final WorkerPorts workers;
+    private final DriverOptions options;
     private final MemberDuties duties;
     private final long boot;
     private final LongSupplier floor;
@@ -98,14 +120,41 @@ public final class FailureRecovery {
     private long lastChosenMillis;
     private long lastPassedMillis;
 
-    public FailureRecovery(DriverParts parts, MemberDuties duties, long boot, LongSupplier floor) {
-        this.parts = parts;
+    public FailureRecovery(
+            MemberId self,
+            Replica replica,
+            EffectExecutor core,
+            PauseAwareClock clock,
+            FrameSender outbox,
+            LeaderMonitor leaderMonitor,
+            ApplyFeed feed,
+            NodeSession session,
+            CommandFeeder commandFeeder,
+            DriverPorts ports,
+            WorkerPorts workers,
+            DriverOptions options,
+            MemberDuties duties,
+            long boot,
+            LongSupplier floor) {
+        this.self = self;
+        this.replica = replica;
+        this.core = core;
+        this.clock = clock;
+        this.outbox = outbox;
+        this.leaderMonitor = leaderMonitor;
+        this.feed = feed;
+        this.session = session;
+        this.commandFeeder = commandFeeder;
+        this.ports = ports;
+        this.workers = workers;
+        this.options = options;
         this.duties = duties;
         this.boot = boot;
         this.floor = floor;
-        this.pollMillis = parts.options.timing().electionTimeoutMinMillis();
-        this.skips = new SkipExchange(parts, floor);
-        this.promises = new LagPromises(parts, skips, boot);
+        this.pollMillis = options.timing().electionTimeoutMinMillis();
+        this.skips = new SkipExchange(self, outbox, feed, workers, floor);
+        this.promises =
+                new LagPromises(self, core, clock, outbox, leaderMonitor, workers, options.timing(), skips, boot);
         this.proposer = new SkipProposer(SETTLE_POLLS * pollMillis);
     }
 
@@ -114,7 +163,7 @@ public final class FailureRecovery {
         skips.onStored(file.skips(), 0);
         ApplyFailure failure = file.failure();
         if (failure != null && failure.isReported() && !skips.isStored(failure.skip())) {
-            parts.feed.hold();
+            feed.hold();
             retried = failure.position();
             begin(Stage.RESTARTED, new OpenFailure(failure, OpenFailure.Cause.THROWN, null, false));
         }
@@ -167,7 +216,7 @@ public final class FailureRecovery {
     }
 
     private MembershipHistory membersAt(OpenFailure open) {
-        Founding founding = Objects.requireNonNull(parts.outbox.founding(), "a slot is chosen before the founding");
+        Founding founding = Objects.requireNonNull(outbox.founding(), "a slot is chosen before the founding");
         return open.members() != null ? open.members() : MembershipHistory.founded(founding.membership());
     }
 
@@ -179,11 +228,11 @@ public final class FailureRecovery {
         retried = null;
         read = null;
         promises.onIncidentEnded();
-        proposer.onRecovered(parts.clock.iterationMillis());
-        parts.feed.endHold();
-        parts.commandFeeder.resume();
+        proposer.onRecovered(clock.iterationMillis());
+        feed.endHold();
+        commandFeeder.resume();
         if (!wasPaused) {
-            parts.session.onLeaderChanged(parts.leaderMonitor.takesCommands()); // sends the waiting commands
+            session.onLeaderChanged(leaderMonitor.takesCommands()); // sends the waiting commands
         }
     }
 
@@ -191,22 +240,22 @@ public final class FailureRecovery {
 
     /** The applying thread keeps the slots from the failed one on, and continues by itself after the skip. */
     public void onPaused(OpenFailure open, Throwable thrown) {
-        long nowMillis = parts.clock.iterationMillis();
+        long nowMillis = clock.iterationMillis();
         begin(Stage.PAUSED, open);
         proposer.onFailed(open.failure(), nowMillis);
-        pauseEndMillis = nowMillis + PAUSE_TIMEOUTS * parts.options.timing().electionTimeoutMaxMillis();
-        parts.commandFeeder.hold();
-        parts.ports.onApplyPaused(thrown);
+        pauseEndMillis = nowMillis + PAUSE_TIMEOUTS * options.timing().electionTimeoutMaxMillis();
+        commandFeeder.hold();
+        ports.onApplyPaused(thrown);
     }
 
     /** The feed holds already. */
     public void onFailed(OpenFailure open) {
         view = new FailureView(open.failure(), REPORTING, false);
         if (stage != Stage.PAUSED) {
-            proposer.onFailed(open.failure(), parts.clock.iterationMillis());
+            proposer.onFailed(open.failure(), clock.iterationMillis());
         }
         begin(Stage.FAILED, open);
-        parts.commandFeeder.refuseClients();
+        commandFeeder.refuseClients();
     }
 
     /** Takes slots that the applying thread keeps during a pause. */
@@ -220,17 +269,17 @@ public final class FailureRecovery {
         if (incident != null) {
             for (Proposal slot : chosen) {
                 if (incident.log.read(slot)) {
-                    lastChosenMillis = parts.clock.iterationMillis();
+                    lastChosenMillis = clock.iterationMillis();
                 }
             }
-        } else if (parts.self.isWitness()) {
+        } else if (self.isWitness()) {
             skips.awaitDecisionsIn(chosen);
         }
     }
 
     /** Reports that skips are durable, and that the earlier ones up to the slot are deleted. */
     public void onSkipsStored(List<Skip> added, long trimmedSlot) {
-        added.stream().filter(skip -> !skips.isStored(skip)).forEach(parts.ports::onSkipped);
+        added.stream().filter(skip -> !skips.isStored(skip)).forEach(ports::onSkipped);
         skips.onStored(added, trimmedSlot);
         Incident open = incident;
         if (open == null || stage == Stage.REBUILDING || !skips.isStored(open.failure.skip())) {
@@ -281,7 +330,7 @@ public final class FailureRecovery {
         if (!mayBeOpen && skips.isStoredAt(request.position())) {
             request.complete(Result.SKIPPED, "");
         } else if (failure != null && waits) {
-            proposer.add(request, failure, parts.clock.iterationMillis());
+            proposer.add(request, failure, clock.iterationMillis());
         } else {
             request.complete(Result.REFUSED, "this node does not wait at a failed command; see its health");
         }
@@ -295,17 +344,17 @@ public final class FailureRecovery {
 
     /** Returns the next read of the journal, or null. */
     public @Nullable JournalRead nextRead(long id) {
-        if (incident == null || read != null || awaitsStep || parts.clock.iterationMillis() < readAtMillis) {
+        if (incident == null || read != null || awaitsStep || clock.iterationMillis() < readAtMillis) {
             return null;
         }
         boolean rebuilds = stage == Stage.REBUILDING;
         long first = 1 + (rebuilds ? rebuiltSlot : incident.log.lastSlot());
-        long last = rebuilds ? incident.failure.slot() - 1 : parts.feed.knownChosen();
-        boolean isHeld = stage == Stage.PAUSED && first <= parts.feed.lastFedSlot();
+        long last = rebuilds ? incident.failure.slot() - 1 : feed.knownChosen();
+        boolean isHeld = stage == Stage.PAUSED && first <= feed.lastFedSlot();
         if (first <= last && first > floor.getAsLong() && !isHeld) {
-            last = Math.min(last, first + parts.options.limits().pageSlotsMax() - 1);
+            last = Math.min(last, first + options.limits().pageSlotsMax() - 1);
             read = new JournalRead(
-                    id, new SlotRange(first, last), parts.options.limits().pageBytesMax());
+                    id, new SlotRange(first, last), options.limits().pageBytesMax());
         }
         return read;
     }
@@ -317,10 +366,9 @@ public final class FailureRecovery {
         }
         read = null;
         if (page.isEmpty()) { // The journal has not yet recorded the slots as chosen, or they are being repaired.
-            readAtMillis =
-                    parts.clock.iterationMillis() + parts.options.timing().heartbeatMillis();
+            readAtMillis = clock.iterationMillis() + options.timing().heartbeatMillis();
         } else if (stage == Stage.REBUILDING) {
-            send(new ApplyTask.Repeat(page, parts.feed.applied()));
+            send(new ApplyTask.Repeat(page, feed.applied()));
         } else {
             onChosen(page);
         }
@@ -329,14 +377,14 @@ public final class FailureRecovery {
     private void send(ApplyTask.Recovery step) {
         awaitsStep = true;
         read = null;
-        parts.workers.recover(step);
+        workers.recover(step);
     }
 
     // ---- iterations -----------------------------------------------------------------------------------------
 
     public void endIteration() {
         Incident open = incident;
-        if (open == null && laterLog != null && laterLog.lastSlot() <= parts.feed.applied()) {
+        if (open == null && laterLog != null && laterLog.lastSlot() <= feed.applied()) {
             laterLog = null;
         }
         if (open == null || awaitsStep) {
@@ -351,7 +399,7 @@ public final class FailureRecovery {
             awaitsStep = true;
             skips.store(List.of(decision));
         } else if (stage != Stage.RESTARTED) {
-            compareWithOthers(open, duties.members().history(), parts.clock.iterationMillis());
+            compareWithOthers(open, duties.members().history(), clock.iterationMillis());
         } else if (publish(FailureNotice.Kind.RETRIES, open)) {
             end();
         }
@@ -360,7 +408,7 @@ public final class FailureRecovery {
     /** Submits this member's notice from time to time. Returns whether the log holds it. */
     private boolean publish(FailureNotice.Kind kind, Incident open) {
         Skip call = open.failure.skip();
-        var notice = new FailureNotice(kind, parts.self, boot, new Skip(call.position(), call.check(), ""));
+        var notice = new FailureNotice(kind, self, boot, new Skip(call.position(), call.check(), ""));
         boolean isChosen = open.contains(notice);
         if (!isChosen && maySubmit(noticeAtMillis)) {
             noticeAtMillis = submit(notice.toCommand());
@@ -369,13 +417,13 @@ public final class FailureRecovery {
     }
 
     private boolean maySubmit(long dueMillis) {
-        return parts.clock.iterationMillis() >= dueMillis && parts.leaderMonitor.takesCommands();
+        return clock.iterationMillis() >= dueMillis && leaderMonitor.takesCommands();
     }
 
     /** Returns when to submit the command again. */
     private long submit(Command command) {
-        parts.core.stepAndDrain(new Event.CommandsSubmitted(List.of(command)));
-        return parts.clock.iterationMillis() + parts.options.retryMillis();
+        core.stepAndDrain(new Event.CommandsSubmitted(List.of(command)));
+        return clock.iterationMillis() + options.retryMillis();
     }
 
     private void compareWithOthers(Incident open, MembershipHistory members, long nowMillis) {
@@ -405,7 +453,7 @@ public final class FailureRecovery {
         if (stage == Stage.PAUSED) {
             boolean isFutile = isPassed
                     ? nowMillis - lastPassedMillis >= pollMillis
-                    : open.hasLastingRisk(members) && open.log.lastSlot() == parts.feed.knownChosen();
+                    : open.hasLastingRisk(members) && open.log.lastSlot() == feed.knownChosen();
             if (nowMillis >= pauseEndMillis || isFutile) {
                 send(new ApplyTask.EndPause(open.failure.skip()));
             }
@@ -423,15 +471,15 @@ public final class FailureRecovery {
      * log, because attempts that followed each other at once could all miss theirs.
      */
     private boolean mayProposeSkip(Incident open, long nowMillis) {
-        if (open.log.lastSlot() != parts.feed.knownChosen()) {
+        if (open.log.lastSlot() != feed.knownChosen()) {
             return false;
         }
-        if (parts.leaderMonitor.isSelfLeading() && !proposer.isInFlight(open)) {
-            ReplicaStatus status = parts.replica.status();
+        if (leaderMonitor.isSelfLeading() && !proposer.isInFlight(open)) {
+            ReplicaStatus status = replica.status();
             if (status.inFlightSlots() == 0 && status.pendingBytes() == 0) {
                 return true;
             }
         }
-        return nowMillis - lastChosenMillis >= parts.options.timing().heartbeatMillis() && maySubmit(skipAtMillis);
+        return nowMillis - lastChosenMillis >= options.timing().heartbeatMillis() && maySubmit(skipAtMillis);
     }
 }

@@ -5,10 +5,16 @@ import io.paxos.internal.message.Message;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.node.apply.ApplyTask;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.EffectExecutor;
+import io.paxos.internal.node.driver.FrameSender;
+import io.paxos.internal.node.driver.LeaderMonitor;
+import io.paxos.internal.node.driver.PauseAwareClock;
+import io.paxos.internal.node.driver.WorkerPorts;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.Timing;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LagPromises {
 
-    private final DriverParts parts;
+    private final MemberId self;
+    private final EffectExecutor core;
+    private final PauseAwareClock clock;
+    private final FrameSender outbox;
+    private final LeaderMonitor leaderMonitor;
+    private final WorkerPorts workers;
     private final SkipExchange skips;
     private final long boot;
     private final long retryMillis;
@@ -37,22 +48,36 @@ public final class LagPromises {
 
     private long answerAtMillis;
 
-    LagPromises(DriverParts parts, SkipExchange skips, long boot) {
-        this.parts = parts;
+    LagPromises(
+            MemberId self,
+            EffectExecutor core,
+            PauseAwareClock clock,
+            FrameSender outbox,
+            LeaderMonitor leaderMonitor,
+            WorkerPorts workers,
+            Timing timing,
+            SkipExchange skips,
+            long boot) {
+        this.self = self;
+        this.core = core;
+        this.clock = clock;
+        this.outbox = outbox;
+        this.leaderMonitor = leaderMonitor;
+        this.workers = workers;
         this.skips = skips;
         this.boot = boot;
-        this.retryMillis = parts.options.timing().electionTimeoutMinMillis();
+        this.retryMillis = timing.electionTimeoutMinMillis();
     }
 
     // ---- a member that has failed -----------------------------------------------------------------------------
 
     /** Asks the members from time to time. */
     void ask(List<NodeId> lagging, FailedCall call) {
-        long nowMillis = parts.clock.iterationMillis();
+        long nowMillis = clock.iterationMillis();
         for (NodeId member : lagging) {
             if (nowMillis >= askAtMillis.getOrDefault(member, nowMillis)) {
                 askAtMillis.put(member, nowMillis + retryMillis);
-                parts.outbox.send(member, new Message.FailedAt(call.skip().position()));
+                outbox.send(member, new Message.FailedAt(call.skip().position()));
             }
         }
     }
@@ -70,19 +95,19 @@ public final class LagPromises {
 
     public void onRequest(Message.FailedAt request) {
         var call = new Skip(request.position(), 0, "");
-        long nowMillis = parts.clock.iterationMillis();
-        if (!parts.self.isWitness() && (!call.equals(requested) || nowMillis >= answerAtMillis)) {
+        long nowMillis = clock.iterationMillis();
+        if (!self.isWitness() && (!call.equals(requested) || nowMillis >= answerAtMillis)) {
             requested = call;
             answerAtMillis = nowMillis + retryMillis / 2;
-            parts.workers.recover(new ApplyTask.Promise(call));
+            workers.recover(new ApplyTask.Promise(call));
         }
     }
 
     /** Reports that the promise is stored. If the notice gets lost, the other members ask again. */
     public void onPromised(Skip call, FailureNotice.Kind kind) {
-        if (parts.leaderMonitor.takesCommands()) {
-            Command notice = new FailureNotice(kind, parts.self, boot, call).toCommand();
-            parts.core.stepAndDrain(new Event.CommandsSubmitted(List.of(notice)));
+        if (leaderMonitor.takesCommands()) {
+            Command notice = new FailureNotice(kind, self, boot, call).toCommand();
+            core.stepAndDrain(new Event.CommandsSubmitted(List.of(notice)));
         }
     }
 }

@@ -5,9 +5,12 @@ import io.paxos.internal.message.Message.StoredSkips;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.ApplyTask;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.FrameSender;
+import io.paxos.internal.node.driver.WorkerPorts;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.node.failure.SkipSet;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import java.util.ArrayList;
@@ -32,7 +35,10 @@ public final class SkipExchange {
     /** A member gets this many skips ahead of the slots that it asks for, because each refused page delays it. */
     private static final int SKIPS_AHEAD_MAX = 1_024;
 
-    private final DriverParts parts;
+    private final MemberId self;
+    private final FrameSender outbox;
+    private final ApplyFeed feed;
+    private final WorkerPorts workers;
     private final LongSupplier floor;
 
     /** What each member's current process has confirmed, of the skips that this node has. */
@@ -49,10 +55,13 @@ public final class SkipExchange {
     /** Until a witness has applied this slot, its log may decide a skip that it has not stored. */
     private long awaitedSlot;
 
-    SkipExchange(DriverParts parts, LongSupplier floor) {
-        this.parts = parts;
+    SkipExchange(MemberId self, FrameSender outbox, ApplyFeed feed, WorkerPorts workers, LongSupplier floor) {
+        this.self = self;
+        this.outbox = outbox;
+        this.feed = feed;
+        this.workers = workers;
         this.floor = floor;
-        this.awaitedSlot = parts.self.isWitness() ? parts.feed.knownChosen() : 0;
+        this.awaitedSlot = self.isWitness() ? feed.knownChosen() : 0;
     }
 
     /** Returns whether any call at the position is skipped. */
@@ -65,7 +74,7 @@ public final class SkipExchange {
     }
 
     void store(List<Skip> skips) {
-        parts.workers.recover(new ApplyTask.StoreSkips(skips, floor.getAsLong()));
+        workers.recover(new ApplyTask.StoreSkips(skips, floor.getAsLong()));
     }
 
     /** On a witness, stores the decisions among newly chosen slots. Without a snapshot, it never feeds them. */
@@ -85,7 +94,7 @@ public final class SkipExchange {
      * fails at a command, but members fetch its log too.
      */
     public void beforeApply(List<Proposal> chosen) {
-        if (parts.self.isWitness()) {
+        if (self.isWitness()) {
             chosen.stream().map(SkipCodec::decidedIn).filter(Objects::nonNull).forEach(skip -> store(List.of(skip)));
         }
     }
@@ -117,7 +126,7 @@ public final class SkipExchange {
     /** Returns whether the member may get the page. If not, sends it the skips that it lacks, and it asks again. */
     public boolean mayReceive(NodeId node, List<Proposal> page) {
         // A witness that has lost its snapshot cannot replay, but may have the only copy of the log.
-        boolean awaitsReplay = parts.feed.applied() < awaitedSlot && parts.feed.applied() >= floor.getAsLong();
+        boolean awaitsReplay = feed.applied() < awaitedSlot && feed.applied() >= floor.getAsLong();
         if (awaitsReplay || !storing.isEmpty()) {
             return page.isEmpty();
         }
@@ -149,7 +158,7 @@ public final class SkipExchange {
     private void send(NodeId node, List<Skip> skips, boolean wantsReply) {
         for (int from = 0; from < skips.size(); from += SKIPS_PER_MESSAGE_MAX) {
             int to = Math.min(skips.size(), from + SKIPS_PER_MESSAGE_MAX);
-            parts.outbox.send(node, new StoredSkips(skips.subList(from, to), wantsReply));
+            outbox.send(node, new StoredSkips(skips.subList(from, to), wantsReply));
         }
     }
 

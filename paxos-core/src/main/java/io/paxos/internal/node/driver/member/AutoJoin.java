@@ -5,8 +5,12 @@ import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.ProblemCode;
 import io.paxos.internal.message.Message.Declaration;
 import io.paxos.internal.model.Membership;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.FrameSender;
+import io.paxos.internal.node.driver.LeaderMonitor;
+import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.node.driver.member.Declarations.Declared;
+import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
@@ -34,7 +38,12 @@ public final class AutoJoin {
     /** A request ends after this many maximum election timeouts, so that the health can show its obstacle. */
     private static final int REQUEST_TIMEOUTS = 8;
 
-    private final DriverParts parts;
+    private final MemberId self;
+    private final Replica replica;
+    private final PauseAwareClock clock;
+    private final FrameSender outbox;
+    private final LeaderMonitor leaderMonitor;
+    private final DriverPorts ports;
     private final KnownMembers members;
     private final PendingChanges changes;
     private final FutureVoters futureVoters;
@@ -54,12 +63,27 @@ public final class AutoJoin {
     private long obstacleEndMillis;
     private volatile List<Problem> problems = List.of();
 
-    AutoJoin(DriverParts parts, KnownMembers members, PendingChanges changes, FutureVoters futureVoters) {
-        this.parts = parts;
+    AutoJoin(
+            MemberId self,
+            Replica replica,
+            PauseAwareClock clock,
+            FrameSender outbox,
+            LeaderMonitor leaderMonitor,
+            DriverPorts ports,
+            Timing timing,
+            KnownMembers members,
+            PendingChanges changes,
+            FutureVoters futureVoters) {
+        this.self = self;
+        this.replica = replica;
+        this.clock = clock;
+        this.outbox = outbox;
+        this.leaderMonitor = leaderMonitor;
+        this.ports = ports;
         this.members = members;
         this.changes = changes;
         this.futureVoters = futureVoters;
-        this.timing = parts.options.timing();
+        this.timing = timing;
         this.declarations = new Declarations(timing);
     }
 
@@ -78,15 +102,15 @@ public final class AutoJoin {
         if (declared.isEmpty()) {
             return;
         }
-        declarations.onFrame(frame.sender(), parts.clock.coreMillis());
+        declarations.onFrame(frame.sender(), clock.coreMillis());
         if (frame.message() instanceof Declaration declaration) {
-            declarations.add(frame.sender(), declaration, parts.clock.coreMillis());
+            declarations.add(frame.sender(), declaration, clock.coreMillis());
         }
     }
 
     /** Call it before {@link #onFrame} gets the first frame of the new process. */
     public void onPeerRestarted(MemberId peer) {
-        declarations.onRestart(peer, parts.clock.coreMillis());
+        declarations.onRestart(peer, clock.coreMillis());
     }
 
     void onFoundingBlocked(String reason) {
@@ -95,7 +119,7 @@ public final class AutoJoin {
 
     private void showObstacle(Problem problem) {
         obstacle = problem;
-        obstacleEndMillis = parts.clock.coreMillis() + 2 * requestMillis();
+        obstacleEndMillis = clock.coreMillis() + 2 * requestMillis();
     }
 
     private long requestMillis() {
@@ -104,20 +128,20 @@ public final class AutoJoin {
 
     /** @param followsLog whether this node's membership is current */
     void endIteration(boolean followsLog) {
-        long nowMillis = parts.clock.coreMillis();
+        long nowMillis = clock.coreMillis();
         if (declared.isEmpty() || nowMillis < dueMillis) {
             return;
         }
         dueMillis = nowMillis + timing.electionTimeoutMinMillis();
         sendDeclaration(nowMillis);
         List<Problem> found = new ArrayList<>();
-        boolean leads = parts.leaderMonitor.isSelfElected();
+        boolean leads = leaderMonitor.isSelfElected();
         AutoJoinPlan plan = leads || followsLog ? newPlan() : null;
         follow(leads ? plan : null);
         if (plan != null) {
             found.addAll(plan.problems());
         }
-        boolean isFounding = parts.replica.status().role() == ReplicaStatus.Role.FOUNDING;
+        boolean isFounding = replica.status().role() == ReplicaStatus.Role.FOUNDING;
         if (obstacle != null && nowMillis < obstacleEndMillis && (!admitting.isEmpty() || isFounding)) {
             found.add(obstacle);
         }
@@ -138,8 +162,7 @@ public final class AutoJoin {
     }
 
     private AutoJoinPlan newPlan() {
-        var peers =
-                new AutoJoinPlan.PeerFacts(parts.ports::isReachable, futureVoters::hasCaughtUp, members.wipedVoters());
+        var peers = new AutoJoinPlan.PeerFacts(ports::isReachable, futureVoters::hasCaughtUp, members.wipedVoters());
         return new AutoJoinPlan(members.history().current(), declared, declarations, peers);
     }
 
@@ -147,15 +170,15 @@ public final class AutoJoin {
         List<MemberId> voters = members.table() == null
                 ? List.of()
                 : members.history().current().voters();
-        declarations.onFrame(parts.self, nowMillis);
+        declarations.onFrame(self, nowMillis);
         declarations.advance(voters, nowMillis);
-        boolean hasVoted = !parts.replica.status().promised().isNone();
+        boolean hasVoted = !replica.status().promised().isNone();
         var own = new Declaration(declared, declarations.heardVoters(), hasVoted);
-        declarations.add(parts.self, own, nowMillis);
+        declarations.add(self, own, nowMillis);
         Set<NodeId> receivers = new TreeSet<>(declared);
         receivers.addAll(members.others());
-        receivers.remove(parts.self.node());
-        receivers.stream().filter(parts.ports::isReachable).forEach(node -> parts.outbox.send(node, own));
+        receivers.remove(self.node());
+        receivers.stream().filter(ports::isReachable).forEach(node -> outbox.send(node, own));
     }
 
     /** @param plan null if this node does not lead */
@@ -169,7 +192,7 @@ public final class AutoJoin {
                 openRequest = null;
             }
             if (!wanted.isEmpty()) {
-                parts.ports.peers().onAdmitting(wanted);
+                ports.peers().onAdmitting(wanted);
             }
         }
         if (plan != null && !wanted.isEmpty() && openRequest == null) {

@@ -3,7 +3,12 @@ package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.model.Batch;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.EffectExecutor;
+import io.paxos.internal.node.driver.LeaderMonitor;
+import io.paxos.internal.node.driver.command.NodeSession;
+import io.paxos.internal.protocol.Replica;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -25,7 +30,12 @@ import org.jspecify.annotations.Nullable;
  * replica, and end the rollback too early.
  */
 public final class FormatSwitch {
-    private final DriverParts parts;
+    private final Replica replica;
+    private final EffectExecutor core;
+    private final LeaderMonitor leaderMonitor;
+    private final ApplyFeed feed;
+    private final NodeSession session;
+    private final DriverPorts ports;
     private final KnownMembers members;
     private final MemberSettings settings;
 
@@ -36,8 +46,21 @@ public final class FormatSwitch {
 
     private boolean isReported;
 
-    FormatSwitch(DriverParts parts, KnownMembers members, MemberSettings settings) {
-        this.parts = parts;
+    FormatSwitch(
+            Replica replica,
+            EffectExecutor core,
+            LeaderMonitor leaderMonitor,
+            ApplyFeed feed,
+            NodeSession session,
+            DriverPorts ports,
+            KnownMembers members,
+            MemberSettings settings) {
+        this.replica = replica;
+        this.core = core;
+        this.leaderMonitor = leaderMonitor;
+        this.feed = feed;
+        this.session = session;
+        this.ports = ports;
         this.members = members;
         this.settings = settings;
     }
@@ -51,7 +74,7 @@ public final class FormatSwitch {
     public void connect(BooleanSupplier ofLog, @Nullable BooleanSupplier ofPlacement) {
         isApplied = ofLog;
         hasPlacementSwitched = ofPlacement;
-        parts.core.setFeatureLevelSource(() -> isApplied.getAsBoolean() || maySwitch() ? Batch.NEW_FORMATS_LEVEL : 0);
+        core.setFeatureLevelSource(() -> isApplied.getAsBoolean() || maySwitch() ? Batch.NEW_FORMATS_LEVEL : 0);
     }
 
     private boolean maySwitch() {
@@ -72,24 +95,24 @@ public final class FormatSwitch {
      * custom transport may state its own version for each peer. But a new log has no reports yet, and no rollback.
      */
     private boolean runsThisVersion(NodeId node) {
-        return parts.ports.frameVersion(node) >= FrameFormat.NEW_FORMATS_VERSION
-                && (parts.feed.knownChosen() == 0 || (parts.ports.isReachable(node) && !settings.mayBeOlder(node)));
+        return ports.frameVersion(node) >= FrameFormat.NEW_FORMATS_VERSION
+                && (feed.knownChosen() == 0 || (ports.isReachable(node) && !settings.mayBeOlder(node)));
     }
 
     /** Returns whether this node leads a log that must switch even without a command. */
     boolean isPending() {
-        return hasPlacementSwitched == null && parts.leaderMonitor.isSelfLeading() && !isApplied.getAsBoolean();
+        return hasPlacementSwitched == null && leaderMonitor.isSelfLeading() && !isApplied.getAsBoolean();
     }
 
     /** Gives an idle log the slot for its switch, and reports the switch. */
     void endIteration() {
         if (!isReported && hasPlacementSwitched == null && isApplied.getAsBoolean()) {
             isReported = true;
-            parts.ports.onFormatsSwitched();
+            ports.onFormatsSwitched();
         }
-        boolean isIdle = parts.feed.applied() == parts.feed.knownChosen();
-        if (isPending() && isIdle && parts.replica.isRecoveredLeader() && parts.core.proposesNewFormats()) {
-            parts.session.submitTick();
+        boolean isIdle = feed.applied() == feed.knownChosen();
+        if (isPending() && isIdle && replica.isRecoveredLeader() && core.proposesNewFormats()) {
+            session.submitTick();
         }
     }
 }

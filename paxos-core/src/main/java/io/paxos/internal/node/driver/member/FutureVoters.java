@@ -5,8 +5,8 @@ import io.paxos.internal.message.Message.DurableProgress;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.ApplyFeed;
-import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.driver.PauseAwareClock;
+import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -54,12 +54,12 @@ final class FutureVoters {
     private long awaitedUntilMillis;
     private long awaitedLag;
 
-    FutureVoters(MemberStates states, DriverParts parts) {
+    FutureVoters(MemberStates states, Replica replica, PauseAwareClock clock, ApplyFeed feed, Timing timing) {
         this.states = states;
-        this.feed = parts.feed;
-        this.clock = parts.clock;
-        this.timing = parts.options.timing();
-        this.hasWaitingCommands = () -> parts.replica.status().pendingBytes() > 0;
+        this.feed = feed;
+        this.clock = clock;
+        this.timing = timing;
+        this.hasWaitingCommands = () -> replica.status().pendingBytes() > 0;
     }
 
     /** Records that a caller on any node has requested this membership. */

@@ -11,7 +11,6 @@ import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.apply.RestorePoint;
-import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.FrameFilter;
 import io.paxos.internal.node.driver.command.NodeSession;
@@ -62,15 +61,17 @@ public final class KnownMembers {
     private long announcedVersion;
 
     KnownMembers(
-            DriverParts parts,
+            MemberId self,
+            FrameFilter filter,
+            DriverPorts ports,
             SnapshotCoordinator snapshots,
             DivergenceDetector divergenceDetector,
             ProgressReports reports,
             KnownAddresses exchange,
             MemberStates states) {
-        this.self = parts.self;
-        this.ports = parts.ports;
-        this.filter = parts.filter;
+        this.self = self;
+        this.ports = ports;
+        this.filter = filter;
         this.snapshots = snapshots;
         this.divergenceDetector = divergenceDetector;
         this.reports = reports;

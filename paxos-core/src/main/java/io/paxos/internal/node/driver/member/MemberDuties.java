@@ -6,16 +6,24 @@ import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.ApplyFeed;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.DiskMonitor;
+import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.DriverTime;
 import io.paxos.internal.node.driver.EffectExecutor;
+import io.paxos.internal.node.driver.FrameFilter;
+import io.paxos.internal.node.driver.FrameSender;
 import io.paxos.internal.node.driver.LeaderMonitor;
 import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.node.driver.TickPort;
+import io.paxos.internal.node.driver.command.CommandFeeder;
+import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.read.ReadScheduler;
 import io.paxos.internal.node.driver.state.DivergenceDetector;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
+import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.model.MemberId;
@@ -39,7 +47,14 @@ public final class MemberDuties {
     /** With many busy groups, each inspects its connections this many times less often. */
     private static final int CROWDED_POLL_FACTOR = 10;
 
-    private final DriverParts parts;
+    private final MemberId self;
+    private final Replica replica;
+    private final DriverTime time;
+    private final FrameFilter filter;
+    private final FrameSender outbox;
+    private final DiskMonitor disk;
+    private final NodeSession session;
+    private final DriverPorts ports;
     private final EffectExecutor core;
     private final PauseAwareClock clock;
     private final ApplyFeed feed;
@@ -75,49 +90,78 @@ public final class MemberDuties {
     private @Nullable Membership refusingMembership;
 
     public MemberDuties(
-            DriverParts parts,
+            MemberId self,
+            Replica replica,
+            EffectExecutor core,
+            PauseAwareClock clock,
+            DriverTime time,
+            FrameFilter filter,
+            FrameSender outbox,
+            DiskMonitor disk,
+            LeaderMonitor leaderMonitor,
+            ApplyFeed feed,
+            NodeSession session,
+            CommandFeeder commandFeeder,
+            DriverPorts ports,
+            DriverOptions options,
             DurableState recovered,
             RestorePoint restored,
             int release,
             SnapshotCoordinator snapshots,
             DivergenceDetector divergenceDetector,
             ReadScheduler reads) {
-        this.parts = parts;
-        this.core = parts.core;
-        this.clock = parts.clock;
-        this.feed = parts.feed;
-        this.leaderMonitor = parts.leaderMonitor;
+        this.self = self;
+        this.replica = replica;
+        this.time = time;
+        this.filter = filter;
+        this.outbox = outbox;
+        this.disk = disk;
+        this.session = session;
+        this.ports = ports;
+        this.core = core;
+        this.clock = clock;
+        this.feed = feed;
+        this.leaderMonitor = leaderMonitor;
         this.snapshots = snapshots;
         this.reads = reads;
         this.release = release;
-        Timing timing = parts.options.timing();
+        Timing timing = options.timing();
         this.reportMillisMax = MemberStates.RECENT_POLLS * timing.electionTimeoutMaxMillis();
         this.heartbeatMillis = timing.heartbeatMillis();
-        var reports = new ProgressReports(parts.self, clock, 2 * timing.electionTimeoutMaxMillis());
-        var exchange = new KnownAddresses(parts.ports, parts.outbox::send, timing);
+        var reports = new ProgressReports(self, clock, 2 * timing.electionTimeoutMaxMillis());
+        var exchange = new KnownAddresses(ports, outbox::send, timing);
         this.memberStates = new MemberStates(
-                parts.self.node(),
-                release,
-                this::ownState,
-                parts.ports,
-                this::sendState,
-                parts.session::setReleases,
-                timing);
-        this.members = new KnownMembers(parts, snapshots, divergenceDetector, reports, exchange, memberStates);
-        this.settings = new MemberSettings(parts, members::others);
-        this.formats = new FormatSwitch(parts, members, settings);
-        this.rivals = new RivalClusters(parts, members, timing);
+                self.node(), release, this::ownState, ports, this::sendState, session::setReleases, timing);
+        this.members =
+                new KnownMembers(self, filter, ports, snapshots, divergenceDetector, reports, exchange, memberStates);
+        this.settings =
+                new MemberSettings(self, core, clock, outbox, session, commandFeeder, ports, options, members::others);
+        this.formats = new FormatSwitch(replica, core, leaderMonitor, feed, session, ports, members, settings);
+        this.rivals = new RivalClusters(clock, outbox, ports, members, timing);
         this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
         this.fetchingMembers = new FetchingMembers(timing.electionTimeoutMaxMillis());
-        this.preference = new LeaderPreference(parts.self.node(), parts.options.preferredLeaders(), timing);
-        this.futureVoters = new FutureVoters(memberStates, parts);
-        this.changes = new PendingChanges(parts, members, futureVoters, timing);
-        this.autoJoin = new AutoJoin(parts, members, changes, futureVoters);
+        this.preference = new LeaderPreference(self.node(), options.preferredLeaders(), timing);
+        this.futureVoters = new FutureVoters(memberStates, replica, clock, feed, timing);
+        this.changes = new PendingChanges(core, clock, outbox, feed, session, members, futureVoters, timing);
+        this.autoJoin = new AutoJoin(
+                self, replica, clock, outbox, leaderMonitor, ports, timing, members, changes, futureVoters);
         this.applyLag = new ApplyLag(timing);
-        this.service = new ServiceJudge(parts, rivals, settings, () -> removed, snapshots::floor);
+        this.service = new ServiceJudge(
+                replica,
+                core,
+                clock,
+                disk,
+                leaderMonitor,
+                feed,
+                session,
+                timing,
+                rivals,
+                settings,
+                () -> removed,
+                snapshots::floor);
         this.survey = new VoterSurvey(timing);
         this.agreement =
-                new ReleaseAgreement(parts, members, memberStates, release, parts.options.automaticReleaseMax());
+                new ReleaseAgreement(session, ports, members, memberStates, release, options.automaticReleaseMax());
         members.recover(recovered, restored);
     }
 
@@ -194,7 +238,7 @@ public final class MemberDuties {
     }
 
     private void onState(MemberId from, Message.MemberState state, OptionalInt limit) {
-        var report = new MemberStates.Report(from, parts.filter.bootOf(from), state, limit, clock.iterationMillis());
+        var report = new MemberStates.Report(from, filter.bootOf(from), state, limit, clock.iterationMillis());
         memberStates.onReport(report, members.others());
         survey.onAnswer(from.node(), state.canLead());
     }
@@ -240,8 +284,7 @@ public final class MemberDuties {
     /** Notifies the core if this member's ability to vote or to lead has changed. */
     public void reportHealth() {
         boolean holdsSlots = futureVoters.holdsSlots(leaderMonitor.isSelfLeading());
-        Event.HealthChanged change =
-                parts.disk.takeChange(!rivals.permitLeading(), parts.time.permitsLeading(), holdsSlots);
+        Event.HealthChanged change = disk.takeChange(!rivals.permitLeading(), time.permitsLeading(), holdsSlots);
         if (change != null) {
             core.stepAndDrain(change);
         }
@@ -258,22 +301,22 @@ public final class MemberDuties {
         boolean isCurrent = feed.applied() == feed.knownChosen();
         boolean answersCallers = members.isOutsideMembership()
                 && (isCurrent || service.waitsAtCommand())
-                && parts.replica.status().role() == ReplicaStatus.Role.REMOVED;
+                && replica.status().role() == ReplicaStatus.Role.REMOVED;
         removed = answersCallers && isCurrent;
         if (answersCallers) {
-            parts.session.onRemoved();
+            session.onRemoved();
             reads.onRemoved();
         }
         service.endIteration();
         survey.endIteration(clock.iterationMillis());
         members.publishPeers();
         members.pollConnections(clock.iterationMillis(), (isCrowded ? CROWDED_POLL_FACTOR : 1) * heartbeatMillis);
-        members.announceAddress(parts.session);
+        members.announceAddress(session);
         autoJoin.endIteration(followsLog());
         changes.endIteration(removed);
         settings.endIteration(removed);
         if (clock.iterationMillis() >= comparisonMillis()) {
-            parts.time.compareClocks(members, parts.self, clock.iterationMillis());
+            time.compareClocks(members, self, clock.iterationMillis());
         }
         // Before the first leader, a member may not have stored the founding, and would count the frame as foreign.
         if (leaderMonitor.isKnown() && !removed && memberStates.isPollDue(clock.iterationMillis())) {
@@ -284,7 +327,7 @@ public final class MemberDuties {
     }
 
     private long comparisonMillis() {
-        return parts.outbox.founding() == null || removed ? Long.MAX_VALUE : parts.time.dueMillis();
+        return outbox.founding() == null || removed ? Long.MAX_VALUE : time.dueMillis();
     }
 
     /** See {@link TickPort.Timed}. */
@@ -303,45 +346,44 @@ public final class MemberDuties {
 
     private void pollMemberStates(long nowMillis) {
         boolean leads = leaderMonitor.isSelfLeading();
-        boolean isFull = !parts.disk.report().mayVote();
+        boolean isFull = !disk.report().mayVote();
         memberStates.poll(members.others(), node -> isFull || (leads && preference.ranksAboveSelf(node)), nowMillis);
         if (leads && snapshots.floor() > 0) {
             pollFetchingMembers(nowMillis);
         }
         // A successor would repeat the wait for inherited timestamps, so a chain of transfers could stall the log.
-        NodeId successor = leads && parts.replica.isRecoveredLeader()
+        NodeId successor = leads && replica.isRecoveredLeader()
                 ? preference.poll(memberStates::reportOf, members.history(), feed.knownChosen(), nowMillis)
                 : null;
         if (successor != null) {
-            parts.ports.onPreferredLeaderReady(successor);
+            ports.onPreferredLeaderReady(successor);
             core.stepAndDrain(new Event.TransferRequested(successor));
         }
     }
 
     private void pollFetchingMembers(long nowMillis) {
         List<NodeId> learners = members.history().current().learners().stream()
-                .filter(parts.ports::isReachable)
+                .filter(ports::isReachable)
                 .toList();
-        for (NodeId member :
-                fetchingMembers.poll(parts.replica.memberProgress(), learners, snapshots.floor(), nowMillis)) {
-            parts.outbox.send(member, new Message.ProgressRequest(feed.knownChosen()));
+        for (NodeId member : fetchingMembers.poll(replica.memberProgress(), learners, snapshots.floor(), nowMillis)) {
+            outbox.send(member, new Message.ProgressRequest(feed.knownChosen()));
         }
     }
 
     /** Asks all reachable members for their states now. */
     public void askMembers() {
-        members.others().stream().filter(parts.ports::isReachable).forEach(memberStates::ask);
+        members.others().stream().filter(ports::isReachable).forEach(memberStates::ask);
     }
 
     /** See {@link VoterSurvey#begin}. Omits witnesses, and the voters that are unreachable or too old to answer. */
     public void surveyVoters(Consumer<List<NodeId>> receiver) {
-        List<NodeId> voters = parts.outbox.founding() == null
+        List<NodeId> voters = outbox.founding() == null
                 ? List.of()
                 : members.history().current().voters().stream()
                         .filter(voter -> !voter.isWitness())
                         .map(MemberId::node)
-                        .filter(node -> !node.equals(parts.self.node()))
-                        .filter(node -> parts.ports.isReachable(node) && !memberStates.cannotReport(node))
+                        .filter(node -> !node.equals(self.node()))
+                        .filter(node -> ports.isReachable(node) && !memberStates.cannotReport(node))
                         .toList();
         survey.begin(voters, receiver, clock.iterationMillis()).forEach(memberStates::ask);
     }
@@ -358,12 +400,11 @@ public final class MemberDuties {
     }
 
     private void sendState(NodeId to, Message.MemberState state) {
-        parts.outbox.send(to, agreement.withLimit(to, state));
+        outbox.send(to, agreement.withLimit(to, state));
     }
 
     private Message.MemberState ownState(boolean wantsReply) {
-        boolean canLead =
-                !parts.self.isWitness() && isReady() && parts.disk.report().fitToLead() && parts.time.permitsLeading();
+        boolean canLead = !self.isWitness() && isReady() && disk.report().fitToLead() && time.permitsLeading();
         return new Message.MemberState(release, feed.applied(), canLead, wantsReply);
     }
 
@@ -371,11 +412,11 @@ public final class MemberDuties {
 
     /** Whether a leader is known, and this node can receive values from it. */
     public boolean canCatchUp() {
-        return leaderMonitor.isKnown() && parts.disk.mayVote() && !removed;
+        return leaderMonitor.isKnown() && disk.mayVote() && !removed;
     }
 
     private boolean isReady() {
-        return parts.ports.complete(service.state()).isReady();
+        return ports.complete(service.state()).isReady();
     }
 
     /**
@@ -383,11 +424,7 @@ public final class MemberDuties {
      * work needs no more than that. Callers do, so this is no readiness: see {@link ServiceJudge}.
      */
     public boolean followsLog() {
-        return !core.isStopped()
-                && canCatchUp()
-                && parts.session.isOpen()
-                && rivals.permitLeading()
-                && feed.isCaughtUp();
+        return !core.isStopped() && canCatchUp() && session.isOpen() && rivals.permitLeading() && feed.isCaughtUp();
     }
 
     public @Nullable MemberId refusedBy() {
@@ -395,15 +432,15 @@ public final class MemberDuties {
     }
 
     public ClusterView clusterView(List<NodeId> slowPeers) {
-        MembersView view = parts.outbox.founding() == null
+        MembersView view = outbox.founding() == null
                 ? null
                 : members.view(
-                        parts.replica.memberProgress(),
+                        replica.memberProgress(),
                         memberStates.releases(),
                         memberStates.recentSenders(clock.iterationMillis()));
         Membership membership = view == null ? null : view.history().current();
         List<NodeId> replaced =
-                membership == null || leaderMonitor.isKnown() ? List.of() : parts.filter.replacedVoters(membership);
+                membership == null || leaderMonitor.isKnown() ? List.of() : filter.replacedVoters(membership);
         return new ClusterView(
                 membership, refusingMembership, replaced, view, slowPeers, rivals.known(), futureVoters.slowJoin());
     }

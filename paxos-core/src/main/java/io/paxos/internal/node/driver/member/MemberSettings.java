@@ -3,9 +3,16 @@ package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message.Settings;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.EffectExecutor;
+import io.paxos.internal.node.driver.FrameSender;
+import io.paxos.internal.node.driver.PauseAwareClock;
+import io.paxos.internal.node.driver.command.CommandFeeder;
+import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.MessageSizes;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +40,14 @@ public final class MemberSettings {
     /** The name by which a report shows that its sender knows the new formats. Older members ignore it. */
     private static final String NEW_FORMATS = "featureLevel2";
 
-    private final DriverParts parts;
+    private final MemberId self;
+    private final EffectExecutor core;
+    private final PauseAwareClock clock;
+    private final FrameSender outbox;
+    private final NodeSession session;
+    private final CommandFeeder commandFeeder;
+    private final DriverPorts ports;
+    private final DriverOptions options;
     private final Supplier<List<NodeId>> others;
     private final CommandLimit ownLimit;
     private final Map<NodeId, Settings> reports = new TreeMap<>();
@@ -54,10 +68,26 @@ public final class MemberSettings {
     private volatile List<SettingDifference> differences = List.of();
     private volatile CommandLimit commandLimit;
 
-    MemberSettings(DriverParts parts, Supplier<List<NodeId>> others) {
-        this.parts = parts;
+    MemberSettings(
+            MemberId self,
+            EffectExecutor core,
+            PauseAwareClock clock,
+            FrameSender outbox,
+            NodeSession session,
+            CommandFeeder commandFeeder,
+            DriverPorts ports,
+            DriverOptions options,
+            Supplier<List<NodeId>> others) {
+        this.self = self;
+        this.core = core;
+        this.clock = clock;
+        this.outbox = outbox;
+        this.session = session;
+        this.commandFeeder = commandFeeder;
+        this.ports = ports;
+        this.options = options;
         this.others = others;
-        this.ownLimit = CommandLimit.ofSlot(parts.options.limits().batchBytesMax(), "batchBytesMax");
+        this.ownLimit = CommandLimit.ofSlot(options.limits().batchBytesMax(), "batchBytesMax");
         this.commandLimit = ownLimit;
     }
 
@@ -85,7 +115,7 @@ public final class MemberSettings {
 
     /** Returns whether a size limit has kept this node's oldest command out of the log for long. */
     boolean blocksWrites() {
-        return blocksWrites && parts.session.oldestSent() == oldestSequence;
+        return blocksWrites && session.oldestSent() == oldestSequence;
     }
 
     void onSettings(NodeId sender, Settings report) {
@@ -114,17 +144,17 @@ public final class MemberSettings {
     }
 
     void endIteration(boolean isRemoved) {
-        long nowMillis = parts.clock.iterationMillis();
+        long nowMillis = clock.iterationMillis();
         Map<String, String> values = own;
         if (values == null || nowMillis < pollAtMillis) {
             return;
         }
-        pollAtMillis = nowMillis + parts.options.timing().electionTimeoutMinMillis();
+        pollAtMillis = nowMillis + options.timing().electionTimeoutMinMillis();
         List<NodeId> members = isRemoved ? List.of() : others.get();
         reports.keySet().removeIf(node -> !members.contains(node) || hasOldLibrary(node));
         // Before the first leader, a member may not have stored the founding, and would count the frame as foreign.
         for (NodeId node : leader.isNone() ? List.<NodeId>of() : members) {
-            if (!reports.containsKey(node) && parts.ports.isReachable(node)) {
+            if (!reports.containsKey(node) && ports.isReachable(node)) {
                 send(node, values, true);
             }
         }
@@ -133,18 +163,18 @@ public final class MemberSettings {
     }
 
     private boolean hasOldLibrary(NodeId node) {
-        return parts.ports.isReachable(node) && parts.ports.frameVersion(node) < FrameFormat.SETTINGS_VERSION;
+        return ports.isReachable(node) && ports.frameVersion(node) < FrameFormat.SETTINGS_VERSION;
     }
 
     private void send(NodeId to, Map<String, String> values, boolean wantsReply) {
-        parts.outbox.send(to, new Settings(parts.options.limits().batchBytesMax(), values, wantsReply));
+        outbox.send(to, new Settings(options.limits().batchBytesMax(), values, wantsReply));
     }
 
     private void publish(Map<String, String> values) {
         if (reports.values().stream().allMatch(report -> report.values().equals(values))) {
             differences = List.of();
         } else {
-            SortedMap<NodeId, Map<String, String>> all = new TreeMap<>(Map.of(parts.self.node(), values));
+            SortedMap<NodeId, Map<String, String>> all = new TreeMap<>(Map.of(self.node(), values));
             reports.forEach((node, report) -> all.put(node, report.values()));
             differences = SettingDifference.among(all);
         }
@@ -161,32 +191,32 @@ public final class MemberSettings {
         int lowest = Integer.MAX_VALUE;
         NodeId narrowest = NodeId.NONE;
         for (NodeId node : others.get()) {
-            int bytes = parts.ports.peers().frameBytesMax(node);
+            int bytes = ports.peers().frameBytesMax(node);
             narrowest = bytes < lowest ? node : narrowest;
             lowest = Math.min(lowest, bytes);
         }
         if (lowest != frameBytes) {
             frameBytes = lowest;
-            parts.commandFeeder.limitChunksTo(MessageSizes.slotBytesIn(lowest));
-            parts.core.stepAndDrain(new Event.FrameLimitChanged(lowest));
+            commandFeeder.limitChunksTo(MessageSizes.slotBytesIn(lowest));
+            core.stepAndDrain(new Event.FrameLimitChanged(lowest));
         }
         int slotBytes = MessageSizes.slotBytesIn(lowest);
-        return slotBytes < parts.options.limits().batchBytesMax()
+        return slotBytes < options.limits().batchBytesMax()
                 ? CommandLimit.ofSlot(slotBytes, "frameBytesMax of " + narrowest)
                 : ownLimit;
     }
 
     /** A leader with an old library calls a command above its limit an overload, and so refuses it indefinitely. */
     private void checkWrites(long nowMillis) {
-        long oldest = leader.isNone() ? 0 : parts.session.oldestSent();
-        if (oldest != oldestSequence || parts.clock.wasPaused()) {
+        long oldest = leader.isNone() ? 0 : session.oldestSent();
+        if (oldest != oldestSequence || clock.wasPaused()) {
             oldestSequence = oldest;
             oldestSinceMillis = nowMillis;
         }
-        long timeoutMillis = parts.options.timing().electionTimeoutMaxMillis();
+        long timeoutMillis = options.timing().electionTimeoutMaxMillis();
         blocksWrites = oldest != 0
                 && nowMillis - oldestSinceMillis >= BLOCKED_TIMEOUTS * timeoutMillis
-                && (parts.ports.peers().dropsLargeFrames()
-                        || (hasOldLibrary(leader) && parts.session.isRefusedWithMoreThan(BATCH_BYTES_MIN)));
+                && (ports.peers().dropsLargeFrames()
+                        || (hasOldLibrary(leader) && session.isRefusedWithMoreThan(BATCH_BYTES_MIN)));
     }
 }

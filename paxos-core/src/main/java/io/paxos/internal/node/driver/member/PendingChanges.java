@@ -7,7 +7,11 @@ import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.MemberTable.ChosenMembership;
 import io.paxos.internal.node.apply.NodeAddress;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.EffectExecutor;
+import io.paxos.internal.node.driver.FrameSender;
+import io.paxos.internal.node.driver.PauseAwareClock;
+import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Open;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Reason;
 import io.paxos.internal.protocol.Event;
@@ -62,7 +66,11 @@ public final class PendingChanges {
         }
     }
 
-    private final DriverParts parts;
+    private final EffectExecutor core;
+    private final PauseAwareClock clock;
+    private final FrameSender outbox;
+    private final ApplyFeed feed;
+    private final NodeSession session;
     private final KnownMembers members;
     private final FutureVoters futureVoters;
     private final Timing timing;
@@ -70,8 +78,20 @@ public final class PendingChanges {
     private long lastNonce;
     private long attemptAtMillis;
 
-    PendingChanges(DriverParts parts, KnownMembers members, FutureVoters futureVoters, Timing timing) {
-        this.parts = parts;
+    PendingChanges(
+            EffectExecutor core,
+            PauseAwareClock clock,
+            FrameSender outbox,
+            ApplyFeed feed,
+            NodeSession session,
+            KnownMembers members,
+            FutureVoters futureVoters,
+            Timing timing) {
+        this.core = core;
+        this.clock = clock;
+        this.outbox = outbox;
+        this.feed = feed;
+        this.session = session;
         this.members = members;
         this.futureVoters = futureVoters;
         this.timing = timing;
@@ -82,7 +102,7 @@ public final class PendingChanges {
             completion.accept(ChangeMessages.TOO_MANY);
             return;
         }
-        waiting.add(new Waiting(request, parts.clock.iterationMillis(), timeoutMillis, completion));
+        waiting.add(new Waiting(request, clock.iterationMillis(), timeoutMillis, completion));
         attemptAtMillis = Long.MIN_VALUE;
     }
 
@@ -103,7 +123,7 @@ public final class PendingChanges {
     boolean deferIfUpgradeRequired(NodeId from, Message.ChangeRequest request) {
         NodeId outdated = members.memberNeedingUpgrade();
         if (outdated != null) {
-            parts.outbox.send(
+            outbox.send(
                     from,
                     new Message.ChangeAnswer(
                             request.origin(),
@@ -118,7 +138,7 @@ public final class PendingChanges {
 
     /** Advances all requests and checks their deadlines, once per heartbeat interval. */
     void endIteration(boolean removed) {
-        long nowMillis = parts.clock.iterationMillis();
+        long nowMillis = clock.iterationMillis();
         if (waiting.isEmpty() || nowMillis < attemptAtMillis) {
             return;
         }
@@ -137,8 +157,7 @@ public final class PendingChanges {
             each.completion.accept(outcome);
         }
         if (!waiting.isEmpty()) {
-            members.others()
-                    .forEach(node -> parts.outbox.send(node, new Message.ProgressRequest(parts.feed.knownChosen())));
+            members.others().forEach(node -> outbox.send(node, new Message.ProgressRequest(feed.knownChosen())));
         }
     }
 
@@ -206,7 +225,7 @@ public final class PendingChanges {
         if (!table.history().allowsChanges() || table.history().current().version() > plan.finalVersion()) {
             return null;
         }
-        boolean mayCorrect = parts.clock.iterationMillis() - change.startMillis >= timing.electionTimeoutMinMillis();
+        boolean mayCorrect = clock.iterationMillis() - change.startMillis >= timing.electionTimeoutMinMillis();
         NodeId withoutAddress = null;
         for (Map.Entry<NodeId, String> wanted : plan.addresses.entrySet()) {
             NodeId node = wanted.getKey();
@@ -216,7 +235,7 @@ public final class PendingChanges {
             }
             boolean silent = mayCorrect && members.reports.memberAnsweringSince(node, change.startMillis) == null;
             if (stored.isEmpty() || (silent && change.correctedAddresses.add(node))) {
-                parts.session.submitAddress(node, new NodeAddress(wanted.getValue(), ""));
+                session.submitAddress(node, new NodeAddress(wanted.getValue(), ""));
             }
             if (stored.isEmpty() && table.history().current().isLearner(node)) {
                 withoutAddress = node;
@@ -263,7 +282,7 @@ public final class PendingChanges {
         if (!table.history().isComplete()) {
             if (change.request.force() && table.history().current().hasWitness()) {
                 // The leader then stops waiting for the full voters that this request removes.
-                parts.core.stepAndDrain(new Event.ChangeRequested(++lastNonce, next, true));
+                core.stepAndDrain(new Event.ChangeRequested(++lastNonce, next, true));
             }
             return incomplete(table);
         }
@@ -277,15 +296,14 @@ public final class PendingChanges {
             change.answer = null;
         }
         futureVoters.onRequested(next);
-        parts.core.stepAndDrain(new Event.ChangeRequested(change.nonce, next, change.request.force()));
+        core.stepAndDrain(new Event.ChangeRequested(change.nonce, next, change.request.force()));
         return change.answer == null
                 ? ChangeMessages.notChosen(next)
                 : ChangeMessages.deferred(change.answer, next, table, members);
     }
 
     private Open incomplete(MemberTable table) {
-        return ChangeMessages.incomplete(
-                table.history(), members.reports, members.wipedVoters(), parts.feed.knownChosen());
+        return ChangeMessages.incomplete(table.history(), members.reports, members.wipedVoters(), feed.knownChosen());
     }
 
     public void close() {

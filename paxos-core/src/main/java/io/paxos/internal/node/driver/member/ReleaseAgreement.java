@@ -6,7 +6,8 @@ import io.paxos.internal.base.admission.ReleaseMemory;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.node.apply.UsedRelease;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -42,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * does not follow for it. See {@link #requireRise}.
  */
 public final class ReleaseAgreement {
-    private final DriverParts parts;
+    private final NodeSession session;
+    private final DriverPorts ports;
     private final KnownMembers members;
     private final MemberStates states;
     private final int own;
@@ -68,8 +70,15 @@ public final class ReleaseAgreement {
     /** The release for which the messages of a lone log wait, or 0. */
     private int awaitedByMessages;
 
-    ReleaseAgreement(DriverParts parts, KnownMembers members, MemberStates states, int own, int automaticMax) {
-        this.parts = parts;
+    ReleaseAgreement(
+            NodeSession session,
+            DriverPorts ports,
+            KnownMembers members,
+            MemberStates states,
+            int own,
+            int automaticMax) {
+        this.session = session;
+        this.ports = ports;
         this.members = members;
         this.states = states;
         this.own = own;
@@ -106,13 +115,13 @@ public final class ReleaseAgreement {
 
     /** Adds this node's setting, or 0, to its report, if the receiver can read it. */
     Message withLimit(NodeId receiver, Message.MemberState state) {
-        boolean adds = own > 1 && parts.ports.frameVersion(receiver) >= FrameFormat.RELEASE_VERSION;
+        boolean adds = own > 1 && ports.frameVersion(receiver) >= FrameFormat.RELEASE_VERSION;
         return adds ? new Message.LimitedState(automaticMax, state) : state;
     }
 
     /** Publishes the agreed release, and raises it if that is allowed and every member is prepared. */
     void endIteration(boolean isReady) {
-        if (search != null && parts.session.isOpen()) {
+        if (search != null && session.isOpen()) {
             int used = search.endSearch();
             search = null;
             if (used > (own > 1 ? applied.getAsInt() : 0)) {
@@ -139,17 +148,17 @@ public final class ReleaseAgreement {
                 limit,
                 setting == 0 && !awaitsLibraries ? own : followed,
                 awaitsLibraries ? 0 : ofOldLibraries,
-                parts.session.isOpen(),
+                session.isOpen(),
                 isDue ? absent() : List.of(),
                 awaitsLibraries ? states.withOldLibrary() : isDue ? outdated() : List.of()));
         if (submitted > agreed && !mayStaySubmitted(isReady)) {
-            parts.session.withdrawRises();
+            session.withdrawRises();
             submitted = 0;
             submittedOnDemand = 0;
         }
         if (isReady) {
             riseFor(demanded);
-            riseFor(parts.session.awaitedRelease());
+            riseFor(session.awaitedRelease());
             riseFor(awaitedByMessages);
         }
         demanded = 0;
@@ -158,7 +167,7 @@ public final class ReleaseAgreement {
         }
         if (awaitedByMessages > 0 && states.releases().admits(awaitedByMessages)) {
             awaitedByMessages = 0;
-            parts.session.submitTick(); // The applying thread offers the messages again after each slot.
+            session.submitTick(); // The applying thread offers the messages again after each slot.
         }
     }
 
@@ -202,7 +211,7 @@ public final class ReleaseAgreement {
         if (release <= Math.max(applied.getAsInt(), submitted)) {
             return null;
         }
-        Objection obstacle = parts.session.isOpen() ? obstacleTo(release) : AgreedRelease.PENDING;
+        Objection obstacle = session.isOpen() ? obstacleTo(release) : AgreedRelease.PENDING;
         if (obstacle == null && !isTrial) {
             submit(release);
         }
@@ -211,7 +220,7 @@ public final class ReleaseAgreement {
 
     private void submit(int release) {
         submitted = Math.max(submitted, release);
-        parts.session.submitRelease(release);
+        session.submitRelease(release);
     }
 
     /** Returns whether a lone log may deliver messages of this release to itself. */
@@ -241,18 +250,18 @@ public final class ReleaseAgreement {
     }
 
     private boolean mayBeOutdated(NodeId node) {
-        return parts.ports.frameVersion(node) < FrameFormat.RELEASE_VERSION;
+        return ports.frameVersion(node) < FrameFormat.RELEASE_VERSION;
     }
 
     private List<NodeId> absent() {
         return members.others().stream()
-                .filter(node -> !parts.ports.isReachable(node))
+                .filter(node -> !ports.isReachable(node))
                 .toList();
     }
 
     private List<NodeId> outdated() {
         return members.others().stream()
-                .filter(parts.ports::isReachable)
+                .filter(ports::isReachable)
                 .filter(this::mayBeOutdated)
                 .toList();
     }

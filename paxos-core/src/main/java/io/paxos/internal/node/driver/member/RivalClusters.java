@@ -4,7 +4,9 @@ package io.paxos.internal.node.driver.member;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.client.CommandOutcome;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.FrameSender;
+import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
@@ -40,7 +42,9 @@ public final class RivalClusters {
     /** How long a silent rival counts if the configuration does not name it, in multiples of the first wait. */
     private static final int SILENT_WAITS_MAX = 10;
 
-    private final DriverParts parts;
+    private final PauseAwareClock clock;
+    private final FrameSender outbox;
+    private final DriverPorts ports;
     private final KnownMembers members;
     private final long askIntervalMillis;
     private final long firstAnswersMillis;
@@ -55,18 +59,20 @@ public final class RivalClusters {
     private long waitEndMillis = Long.MAX_VALUE;
     private long askAtMillis = Long.MIN_VALUE;
 
-    RivalClusters(DriverParts parts, KnownMembers members, Timing timing) {
-        this.parts = parts;
+    RivalClusters(PauseAwareClock clock, FrameSender outbox, DriverPorts ports, KnownMembers members, Timing timing) {
+        this.clock = clock;
+        this.outbox = outbox;
+        this.ports = ports;
         this.members = members;
         this.askIntervalMillis = timing.heartbeatMillis();
         this.firstAnswersMillis = Math.max(FIRST_ANSWERS_MILLIS_MIN, timing.electionTimeoutMaxMillis());
-        this.configured = new TreeSet<>(parts.ports.peers().configuredNodes());
+        this.configured = new TreeSet<>(ports.peers().configuredNodes());
         this.awaited = new TreeSet<>(configured);
     }
 
     /** Inspects a frame of another node, whether it reaches the core or not. */
     public void onFrame(Frame frame) {
-        Founding own = parts.outbox.founding();
+        Founding own = outbox.founding();
         if (own == null || !members.isOnlyVoter() || frame.group() != 0) {
             return;
         }
@@ -74,15 +80,15 @@ public final class RivalClusters {
         awaited.remove(sender);
         if (frame.founding().isNone() || frame.founding().equals(own.id()) || members.wasListedSinceChanges(sender)) {
             rivals.remove(sender);
-        } else if (rivals.put(sender, parts.clock.iterationMillis()) == null && rivals.size() == 1) {
-            parts.ports.peers().onRivalFound(describe(known(), "member"));
+        } else if (rivals.put(sender, clock.iterationMillis()) == null && rivals.size() == 1) {
+            ports.peers().onRivalFound(describe(known(), "member"));
         }
     }
 
     /** Asks the configured non-members, and ends the first wait. */
     public void onTime() {
-        long nowMillis = parts.clock.iterationMillis();
-        Founding own = parts.outbox.founding();
+        long nowMillis = clock.iterationMillis();
+        Founding own = outbox.founding();
         if (own == null || nowMillis < askAtMillis) {
             return;
         }
@@ -98,9 +104,9 @@ public final class RivalClusters {
                 .removeIf(rival -> !configured.contains(rival.getKey())
                         && nowMillis - rival.getValue() > SILENT_WAITS_MAX * firstAnswersMillis);
         for (NodeId node : configured) {
-            if (!members.isListed(node) && parts.ports.isReachable(node)) {
+            if (!members.isListed(node) && ports.isReachable(node)) {
                 // A voter ignores a non-member that claims a founding, unless membership changes are enabled.
-                parts.outbox.send(node, new Message.FollowRequest(FoundingId.NONE));
+                outbox.send(node, new Message.FollowRequest(FoundingId.NONE));
             }
         }
     }

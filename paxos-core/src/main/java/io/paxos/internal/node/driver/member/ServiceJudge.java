@@ -1,15 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.DiskMonitor;
+import io.paxos.internal.node.driver.EffectExecutor;
+import io.paxos.internal.node.driver.LeaderMonitor;
+import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.node.driver.ServiceState;
+import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.protocol.Notice;
+import io.paxos.internal.protocol.Replica;
+import io.paxos.internal.protocol.Timing;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Determines the {@link ServiceState}, as far as the driver can see it. Used only by the driver's thread. */
 public final class ServiceJudge {
-    private final DriverParts parts;
+    private final Replica replica;
+    private final EffectExecutor core;
+    private final PauseAwareClock clock;
+    private final DiskMonitor disk;
+    private final LeaderMonitor leaderMonitor;
+    private final ApplyFeed feed;
+    private final NodeSession session;
     private final RivalClusters rivals;
     private final MemberSettings settings;
     private final BooleanSupplier isRemoved;
@@ -24,17 +37,30 @@ public final class ServiceJudge {
 
     /** @param floor returns the last slot that is trimmed from this node's journal */
     ServiceJudge(
-            DriverParts parts,
+            Replica replica,
+            EffectExecutor core,
+            PauseAwareClock clock,
+            DiskMonitor disk,
+            LeaderMonitor leaderMonitor,
+            ApplyFeed feed,
+            NodeSession session,
+            Timing timing,
             RivalClusters rivals,
             MemberSettings settings,
             BooleanSupplier isRemoved,
             LongSupplier floor) {
-        this.parts = parts;
+        this.replica = replica;
+        this.core = core;
+        this.clock = clock;
+        this.disk = disk;
+        this.leaderMonitor = leaderMonitor;
+        this.feed = feed;
+        this.session = session;
         this.rivals = rivals;
         this.settings = settings;
         this.isRemoved = isRemoved;
         this.floor = floor;
-        this.lag = new ClusterLag(parts.options.timing());
+        this.lag = new ClusterLag(timing);
     }
 
     /** Call this before the first iteration. */
@@ -49,9 +75,9 @@ public final class ServiceJudge {
 
     void endIteration() {
         lag.observe(
-                new ClusterLag.Slots(parts.feed.applied(), parts.feed.knownChosen(), parts.replica.highestReported()),
-                !parts.leaderMonitor.isKnown() || parts.clock.wasPaused(),
-                parts.clock.coreMillis());
+                new ClusterLag.Slots(feed.applied(), feed.knownChosen(), replica.highestReported()),
+                !leaderMonitor.isKnown() || clock.wasPaused(),
+                clock.coreMillis());
     }
 
     boolean waitsAtCommand() {
@@ -59,7 +85,7 @@ public final class ServiceJudge {
     }
 
     public ServiceState state() {
-        if (parts.core.isStopped()) {
+        if (core.isStopped()) {
             return ServiceState.STOPPED;
         }
         if (hasFailed.getAsBoolean()) {
@@ -71,13 +97,13 @@ public final class ServiceJudge {
         if (!rivals.permitLeading()) {
             return ServiceState.RIVAL_CLUSTER;
         }
-        if (!parts.disk.mayVote()) {
+        if (!disk.mayVote()) {
             return ServiceState.DISK_FULL;
         }
-        if (parts.feed.knownChosen() < trimmedSlot || parts.feed.applied() < floor.getAsLong()) {
+        if (feed.knownChosen() < trimmedSlot || feed.applied() < floor.getAsLong()) {
             return ServiceState.FETCHING_STATE;
         }
-        return parts.leaderMonitor.isKnown() ? stateWithLeader() : ServiceState.NO_LEADER;
+        return leaderMonitor.isKnown() ? stateWithLeader() : ServiceState.NO_LEADER;
     }
 
     private ServiceState stateWithLeader() {
@@ -90,7 +116,7 @@ public final class ServiceJudge {
         if (lag.isLate()) {
             return ServiceState.BEHIND;
         }
-        boolean isCurrent = !lag.isReturning() && parts.session.isOpen() && parts.feed.isCaughtUp();
+        boolean isCurrent = !lag.isReturning() && session.isOpen() && feed.isCaughtUp();
         return isCurrent ? ServiceState.SERVING : ServiceState.CATCHING_UP;
     }
 }

@@ -7,9 +7,14 @@ import io.paxos.internal.message.Message.WitnessState;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.LogIndex;
+import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.DriverOptions;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.EffectExecutor;
+import io.paxos.internal.node.driver.FrameSender;
+import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.node.driver.TickPort;
+import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.read.LogRetention;
 import io.paxos.internal.node.driver.read.RetainedLog;
 import io.paxos.internal.node.driver.read.VolumeLimits;
@@ -46,7 +51,13 @@ public final class WitnessLog {
 
     private record Report(NodeId witness, WitnessState state, long atMillis) {}
 
-    private final DriverParts parts;
+    private final MemberId self;
+    private final EffectExecutor core;
+    private final PauseAwareClock clock;
+    private final FrameSender outbox;
+    private final ApplyFeed feed;
+    private final NodeSession session;
+    private final DriverPorts ports;
     private final RetainedLog log;
     private final LogRetention retention;
     private final long intervalMillis;
@@ -65,8 +76,23 @@ public final class WitnessLog {
     private volatile boolean isFull;
     private volatile List<String> problems = List.of();
 
-    public WitnessLog(DriverParts parts, RetainedLog log, DriverOptions options) {
-        this.parts = parts;
+    public WitnessLog(
+            MemberId self,
+            EffectExecutor core,
+            PauseAwareClock clock,
+            FrameSender outbox,
+            ApplyFeed feed,
+            NodeSession session,
+            DriverPorts ports,
+            RetainedLog log,
+            DriverOptions options) {
+        this.self = self;
+        this.core = core;
+        this.clock = clock;
+        this.outbox = outbox;
+        this.feed = feed;
+        this.session = session;
+        this.ports = ports;
         this.log = log;
         this.retention = options.retention();
         this.intervalMillis = options.timing().electionTimeoutMinMillis();
@@ -82,7 +108,7 @@ public final class WitnessLog {
                 .toList();
         witnesses = voters.stream().filter(MemberId::isWitness).toList();
         List<MemberId> awaited = voters.stream()
-                .filter(voter -> !witnesses.isEmpty() && !voter.isWitness() && !voter.equals(parts.self))
+                .filter(voter -> !witnesses.isEmpty() && !voter.isWitness() && !voter.equals(self))
                 .toList();
         prefixes.keySet().retainAll(awaited);
         polledSlot = -1;
@@ -99,7 +125,7 @@ public final class WitnessLog {
 
     void onState(MemberId from, WitnessState state) {
         if (witnesses.contains(from)) {
-            reports.put(from, new Report(from.node(), state, parts.clock.iterationMillis()));
+            reports.put(from, new Report(from.node(), state, clock.iterationMillis()));
             evaluateReports();
         }
     }
@@ -139,7 +165,7 @@ public final class WitnessLog {
     /** Returns the slot up to which this member gives the log up, although a full voter may need it. */
     private long abandonedSlot() {
         boolean isDiskShort = log.shortage() == VolumeLimits.Shortage.SEVERE;
-        if (!parts.self.isWitness()) {
+        if (!self.isWitness()) {
             return isDiskShort
                     ? Long.MAX_VALUE
                     : reports.values().stream()
@@ -160,7 +186,7 @@ public final class WitnessLog {
 
     /** Returns whether a poll is due. The caller then trims the log, and calls {@link #poll}. */
     public boolean isDue() {
-        return parts.clock.iterationMillis() >= dueMillis();
+        return clock.iterationMillis() >= dueMillis();
     }
 
     /** See {@link TickPort.Timed}. */
@@ -173,11 +199,11 @@ public final class WitnessLog {
         if (!problems.isEmpty() || witnesses.isEmpty()) {
             return problems.isEmpty();
         }
-        long knownChosen = parts.feed.knownChosen();
+        long knownChosen = feed.knownChosen();
         return polledSlot == knownChosen
                 && prefixes.entrySet().stream()
                         .noneMatch(voter -> voter.getValue() < knownChosen
-                                && parts.ports.isReachable(voter.getKey().node()));
+                                && ports.isReachable(voter.getKey().node()));
     }
 
     /**
@@ -186,22 +212,22 @@ public final class WitnessLog {
      * @param coveredSlot the slot up to which this member's snapshots make the log unnecessary
      */
     public void poll(long coveredSlot) {
-        pollAtMillis = parts.clock.iterationMillis() + intervalMillis;
-        long knownChosen = parts.feed.knownChosen();
+        pollAtMillis = clock.iterationMillis() + intervalMillis;
+        long knownChosen = feed.knownChosen();
         polledSlot = knownChosen;
         prefixes.forEach((voter, prefix) -> {
             if (prefix < knownChosen) {
-                parts.outbox.send(voter.node(), new Message.ProgressRequest(knownChosen));
+                outbox.send(voter.node(), new Message.ProgressRequest(knownChosen));
             }
         });
-        if (witnesses.contains(parts.self)) {
+        if (witnesses.contains(self)) {
             MemberId awaited = awaitedVoter();
             var state = new WitnessState(log.floor(), ownLevel(coveredSlot, prefixOf(awaited)), awaited.node());
-            prefixes.keySet().forEach(voter -> parts.outbox.send(voter.node(), state));
+            prefixes.keySet().forEach(voter -> outbox.send(voter.node(), state));
             if (state.level() == WitnessLevel.FULL) { // A learner takes commands too.
-                memberships.get(0).learners().forEach(learner -> parts.outbox.send(learner, state));
+                memberships.get(0).learners().forEach(learner -> outbox.send(learner, state));
             }
-            reports.put(parts.self, new Report(parts.self.node(), state, parts.clock.iterationMillis()));
+            reports.put(self, new Report(self.node(), state, clock.iterationMillis()));
         }
         evaluateReports();
     }
@@ -229,7 +255,7 @@ public final class WitnessLog {
     }
 
     private void evaluateReports() {
-        long oldestMillis = parts.clock.iterationMillis() - REPORT_POLLS * intervalMillis;
+        long oldestMillis = clock.iterationMillis() - REPORT_POLLS * intervalMillis;
         List<Report> troubled = reports.values().stream()
                 .filter(report -> report.atMillis >= oldestMillis && report.state.level() != WitnessLevel.HEALTHY)
                 .toList();
@@ -239,17 +265,17 @@ public final class WitnessLog {
                 .toList();
         problems.stream()
                 .filter(problem -> !earlier.contains(problem))
-                .forEach(problem -> parts.ports.onNotice(new Notice.WitnessProblem(problem)));
+                .forEach(problem -> ports.onNotice(new Notice.WitnessProblem(problem)));
         boolean isFullNow = troubled.stream().anyMatch(report -> report.state.level() == WitnessLevel.FULL);
         if (isFullNow != isFull) {
             isFull = isFullNow;
-            parts.session.setWitnessFull(isFullNow);
-            parts.core.stepAndDrain(new Event.WitnessFull(isFullNow));
+            session.setWitnessFull(isFullNow);
+            core.stepAndDrain(new Event.WitnessFull(isFullNow));
         }
     }
 
     private String describe(NodeId witness, WitnessState state) {
-        String remedy = state.awaited().equals(parts.self.node())
+        String remedy = state.awaited().equals(self.node())
                 ? ". This node must catch up; start the other full voters"
                 : ". Start " + state.awaited() + ", or replace or remove it";
         return "the witness " + witness

@@ -6,12 +6,12 @@ import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.apply.LogSlice;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.driver.ApplyFeed;
-import io.paxos.internal.node.driver.DriverParts;
 import io.paxos.internal.node.driver.JournalRead;
 import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.node.driver.TickPort;
 import io.paxos.internal.node.driver.WorkerPorts;
 import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -67,13 +67,18 @@ public final class LogReads {
     private long lastUsedMillis;
     private @Nullable JournalRead journalRead;
 
-    public LogReads(DriverParts parts, RetainedLog log) {
-        ProtocolLimits limits = parts.options.limits();
-        this.self = parts.self.node();
+    public LogReads(
+            MemberId self,
+            PauseAwareClock clock,
+            ApplyFeed feed,
+            WorkerPorts workers,
+            RetainedLog log,
+            ProtocolLimits limits) {
+        this.self = self.node();
         this.log = log;
-        this.feed = parts.feed;
-        this.ports = parts.workers;
-        this.clock = parts.clock;
+        this.feed = feed;
+        this.ports = workers;
+        this.clock = clock;
         this.pageBytesMax = Math.min(1 << 20, limits.pageBytesMax());
         this.pageSlotsMax = Math.min(4_096, 4 * limits.pageSlotsMax());
     }

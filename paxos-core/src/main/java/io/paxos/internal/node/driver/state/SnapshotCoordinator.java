@@ -21,9 +21,15 @@ import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.apply.SnapshotInterval;
 import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.node.driver.ApplyFeed;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.EffectExecutor;
 import io.paxos.internal.node.driver.ForcedMark;
+import io.paxos.internal.node.driver.FrameSender;
+import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.node.driver.TickPort;
+import io.paxos.internal.node.driver.WorkerPorts;
+import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.member.WitnessLog;
 import io.paxos.internal.node.driver.read.RetainedLog;
 import io.paxos.internal.node.driver.read.VolumeLimits;
@@ -49,10 +55,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotCoordinator {
 
-    private final DriverParts parts;
+    private final EffectExecutor core;
+    private final FrameSender outbox;
+    private final ForcedMark mark;
+    private final NodeSession session;
+    private final SnapshotOptions snapshotOptions;
     private final MemberId self;
     private final RestorePoint restored;
-    private final SnapshotPorts ports;
+    private final SnapshotPorts files;
 
     /** Called when a received snapshot has replaced the state. */
     private final Consumer<InstallResult> onInstalled;
@@ -93,41 +103,51 @@ public final class SnapshotCoordinator {
     private boolean isSaveWaiting;
 
     public SnapshotCoordinator(
-            DriverParts parts,
+            MemberId self,
+            EffectExecutor core,
+            PauseAwareClock clock,
+            FrameSender outbox,
+            ForcedMark mark,
+            ApplyFeed feed,
+            NodeSession session,
+            DriverPorts ports,
+            WorkerPorts workers,
+            DriverOptions options,
             DurableState recovered,
             RestorePoint restored,
             RetainedLog log,
             Consumer<InstallResult> onInstalled,
             long seed) {
-        this.parts = parts;
+        this.core = core;
+        this.outbox = outbox;
+        this.mark = mark;
+        this.session = session;
+        this.snapshotOptions = options.snapshots();
         this.self = recovered.self();
         this.restored = restored;
-        this.ports = parts.workers.snapshots();
+        this.files = workers.snapshots();
         this.onInstalled = onInstalled;
-        this.feed = parts.feed;
+        this.feed = feed;
         this.log = log;
-        this.witnessLog = new WitnessLog(parts, log, parts.options);
-        this.trimmedPeers = new TrimmedPeers(
-                feed, parts.outbox::send, parts.options.timing().electionTimeoutMaxMillis());
+        this.witnessLog = new WitnessLog(self, core, clock, outbox, feed, session, ports, log, options);
+        this.trimmedPeers =
+                new TrimmedPeers(feed, outbox::send, options.timing().electionTimeoutMaxMillis());
         this.knownChosenAtStart = Math.max(recovered.floor(), recovered.knownChosen());
         this.isGapDamaged = recovered.unknown().stream()
                 .anyMatch(damaged -> damaged.contains(knownChosenAtStart + 1) && damaged.contains(restored.slot()));
-        this.schedule = new SnapshotSchedule(parts.options.snapshots(), seed + 1);
-        this.server = new SnapshotServer(parts.options.snapshots().pieceBytesMax());
+        this.schedule = new SnapshotSchedule(options.snapshots(), seed + 1);
+        this.server = new SnapshotServer(options.snapshots().pieceBytesMax());
         this.fetch = new SnapshotFetch(
-                parts.options.snapshots(),
-                parts.options.timing().electionTimeoutMaxMillis(),
-                ports,
-                this::ask,
-                seed + 2);
-        if (parts.options.retention().isLogTheState()) {
+                options.snapshots(), options.timing().electionTimeoutMaxMillis(), files, this::ask, seed + 2);
+        if (options.retention().isLogTheState()) {
             fetch.preferOldest();
         }
         // Older releases can stop if a request names a slot.
-        fetch.demandFrom(node -> parts.ports.frameVersion(node) >= FrameFormat.HOST_VERSION);
-        this.pieceBytes = parts.options.snapshots().pieceBytes();
-        this.replayCost = new ReplayCost(parts.options.snapshots().replaySlotMicros());
-        this.policy = StatePolicy.of(parts, schedule, fetch, replayCost, parts.options, this::retainServed);
+        fetch.demandFrom(node -> ports.frameVersion(node) >= FrameFormat.HOST_VERSION);
+        this.pieceBytes = options.snapshots().pieceBytes();
+        this.replayCost = new ReplayCost(options.snapshots().replaySlotMicros());
+        this.policy = StatePolicy.of(
+                self, feed, outbox, ports, files, schedule, fetch, replayCost, options, this::retainServed);
         policy.onRestored(restored);
         if (restored.slot() < log.floor()) {
             feed.suspend(); // The log cannot be applied until a snapshot provides the earlier state.
@@ -331,8 +351,7 @@ public final class SnapshotCoordinator {
 
     /** Whether the state is in memory, and the settings let the node capture it by itself. */
     boolean mayCapture() {
-        SnapshotOptions options = parts.options.snapshots();
-        return policy.isCapturable() && (options.everyBytes() > 0 || options.everySlots() > 0);
+        return policy.isCapturable() && (snapshotOptions.everyBytes() > 0 || snapshotOptions.everySlots() > 0);
     }
 
     /** Returns false if a snapshot is in progress. Otherwise the next one waits for {@link #endReservation}. */
@@ -373,7 +392,7 @@ public final class SnapshotCoordinator {
      */
     public void onSaved(SnapshotId snapshot, long durableSlot, LogIndex index) {
         if (policy.onSaved(snapshot, durableSlot, nowMillis) && log.trim(allowedFloor(index), index)) {
-            parts.core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
+            core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
         }
     }
 
@@ -392,7 +411,7 @@ public final class SnapshotCoordinator {
 
     private void trim() {
         if (log.trim(allowedFloor(log.sampled()))) {
-            parts.core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
+            core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
         }
     }
 
@@ -408,7 +427,7 @@ public final class SnapshotCoordinator {
 
     /** Resumes the write when a restart with a snapshot of the slot would keep the log, or cancels it. */
     public void awaitMark(long slot) {
-        parts.mark.await(slot, ports::resumeWrite, () -> ports.cancelWrite(ForcedMark.TIMEOUT_REASON));
+        mark.await(slot, files::resumeWrite, () -> files.cancelWrite(ForcedMark.TIMEOUT_REASON));
     }
 
     /** Records an attempt that produced no snapshot. The log is kept until the next one is due. */
@@ -437,7 +456,7 @@ public final class SnapshotCoordinator {
         }
         SnapshotReadRequest read = server.beginRead(from, request);
         if (read != null) {
-            ports.readPiece(read);
+            files.readPiece(read);
         }
         return read != null;
     }
@@ -453,9 +472,9 @@ public final class SnapshotCoordinator {
                 request.wanted().isNone() ? request.offset() : request.wanted().slot();
         SnapshotPiece piece = SnapshotServer.noSnapshot(request.nonce());
         if (founding != null && memberTable != null && slot >= 1 && slot <= feed.applied()) {
-            piece = Objects.requireNonNullElse(ports.readWitnessPiece(founding, slot, memberTable, request), piece);
+            piece = Objects.requireNonNullElse(files.readWitnessPiece(founding, slot, memberTable, request), piece);
         }
-        parts.outbox.send(from, piece);
+        outbox.send(from, piece);
     }
 
     public void onOrder(NodeId from, SnapshotOrder order) {
@@ -478,7 +497,7 @@ public final class SnapshotCoordinator {
                 retainServed();
                 policy.onSnapshotUsed(nowMillis);
             }
-            parts.outbox.send(answer.to(), answer.piece());
+            outbox.send(answer.to(), answer.piece());
         }
     }
 
@@ -492,7 +511,7 @@ public final class SnapshotCoordinator {
         SnapshotId now = schedule.held(nowMillis);
         if (!now.equals(heldSnapshot)) {
             heldSnapshot = now;
-            ports.hold(now);
+            files.hold(now);
         }
     }
 
@@ -500,7 +519,7 @@ public final class SnapshotCoordinator {
 
     private void ask(NodeId node, Message request) {
         if (policy.mayFetchFrom(node)) {
-            parts.outbox.send(node, request);
+            outbox.send(node, request);
         }
     }
 
@@ -536,8 +555,8 @@ public final class SnapshotCoordinator {
             feed.resume();
             return;
         }
-        if (parts.session.showsAnotherProcess(report)) {
-            parts.core.stopAsCopy(parts.session.reasonToStopAsCopy());
+        if (session.showsAnotherProcess(report)) {
+            core.stopAsCopy(session.reasonToStopAsCopy());
             return;
         }
         onInstalled.accept(report);
@@ -545,7 +564,7 @@ public final class SnapshotCoordinator {
         trimmedPeers.onInstalled(report.restored().slot());
         log.onSnapshotReceived(report.restored().slot());
         policy.onRestored(report.restored());
-        parts.session.onSnapshotInstalled(report.ownNextSequence(), report.ownResults(), nowMillis);
+        session.onSnapshotInstalled(report.ownNextSequence(), report.ownResults(), nowMillis);
         if (report.restored().slot() >= log.floor()) {
             reportInstalled(report.restored(), false);
         }
@@ -557,7 +576,7 @@ public final class SnapshotCoordinator {
         }
         MembershipHistory history =
                 point.members() == null ? null : point.members().history();
-        parts.core.stepAndDrain(new Event.SnapshotInstalled(point.slot(), point.agreedTimeMillis(), history, keepsLog));
+        core.stepAndDrain(new Event.SnapshotInstalled(point.slot(), point.agreedTimeMillis(), history, keepsLog));
     }
 
     // ---- status ---------------------------------------------------------------------------------------------

@@ -8,7 +8,14 @@ import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.ApplyTask;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.DriverOptions;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.FrameSender;
+import io.paxos.internal.node.driver.LeaderMonitor;
+import io.paxos.internal.node.driver.PauseAwareClock;
+import io.paxos.internal.node.driver.WorkerPorts;
+import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -34,7 +41,15 @@ public final class StateComparison {
     /** The regular pause between two comparisons of a cheap state. */
     public static final long PAUSE_MILLIS = 30_000;
 
-    private final DriverParts parts;
+    private final MemberId self;
+    private final Replica replica;
+    private final PauseAwareClock clock;
+    private final FrameSender outbox;
+    private final LeaderMonitor leaderMonitor;
+    private final ApplyFeed feed;
+    private final DriverPorts ports;
+    private final WorkerPorts workers;
+    private final DriverOptions options;
     private final SnapshotCoordinator snapshots;
     private final ComparedAnswers answers;
     private final boolean hasRestarted;
@@ -51,16 +66,35 @@ public final class StateComparison {
     private long restoredSlot;
     private long checkMillis = Long.MIN_VALUE;
 
-    public StateComparison(DriverParts parts, SnapshotCoordinator snapshots, long boot) {
-        this.parts = parts;
+    public StateComparison(
+            MemberId self,
+            Replica replica,
+            PauseAwareClock clock,
+            FrameSender outbox,
+            LeaderMonitor leaderMonitor,
+            ApplyFeed feed,
+            DriverPorts ports,
+            WorkerPorts workers,
+            DriverOptions options,
+            SnapshotCoordinator snapshots,
+            long boot) {
+        this.self = self;
+        this.replica = replica;
+        this.clock = clock;
+        this.outbox = outbox;
+        this.leaderMonitor = leaderMonitor;
+        this.feed = feed;
+        this.ports = ports;
+        this.workers = workers;
+        this.options = options;
         this.snapshots = snapshots;
-        this.answers = new ComparedAnswers(parts.self.node(), parts.ports::onStatesDiffer);
+        this.answers = new ComparedAnswers(self.node(), ports::onStatesDiffer);
         this.hasRestarted = boot > 1;
     }
 
     /** Sets the regular pause, or turns the comparison off with 0. Call it before the first iteration. */
     public void setPauseMillis(long millis) {
-        pauseMillis = parts.self.isWitness() || parts.options.retention().isLogTheState() ? 0 : millis;
+        pauseMillis = self.isWitness() || options.retention().isLogTheState() ? 0 : millis;
     }
 
     /** Passes chosen slots to the state machine. The hashing of an ordered slot precedes the next slot. */
@@ -68,13 +102,13 @@ public final class StateComparison {
         ComparisonOrder order = waiting;
         long before = order == null ? -1 : order.slot() - chosen.get(0).slot() + 1;
         if (order == null || before < 0 || before >= chosen.size()) {
-            parts.workers.apply(chosen);
+            workers.apply(chosen);
             return;
         }
-        parts.workers.apply(chosen.subList(0, (int) before));
+        workers.apply(chosen.subList(0, (int) before));
         tryHash(order);
         waiting = null;
-        parts.workers.apply(chosen.subList((int) before, chosen.size()));
+        workers.apply(chosen.subList((int) before, chosen.size()));
     }
 
     /** A state machine may support only one capture at a time, so a snapshot in progress prevents the hashing. */
@@ -83,7 +117,7 @@ public final class StateComparison {
         if (!isHashing && (!mayCapture || snapshots.tryReserveCapture())) {
             isHashing = true;
             waiting = null;
-            parts.workers.hash(new ApplyTask.Hash(order.slot(), mayCapture, order.savesState()));
+            workers.hash(new ApplyTask.Hash(order.slot(), mayCapture, order.savesState()));
         }
     }
 
@@ -91,7 +125,7 @@ public final class StateComparison {
         if (pauseMillis == 0) {
             return;
         }
-        long nowMillis = parts.clock.iterationMillis();
+        long nowMillis = clock.iterationMillis();
         if (schedule == null) {
             schedule = new ComparisonSchedule(pauseMillis, nowMillis);
             if (hasRestarted) {
@@ -101,46 +135,46 @@ public final class StateComparison {
         if (nowMillis >= checkMillis) {
             checkMillis = nowMillis + schedule.shortPauseMillis() / 2;
             answers.retainMembers(partners());
-            if (parts.leaderMonitor.isSelfLeading() && !isHashing) {
+            if (leaderMonitor.isSelfLeading() && !isHashing) {
                 orderIfDue(schedule, nowMillis);
             }
         }
-        if (waiting != null && waiting.slot() == parts.feed.lastFedSlot()) {
+        if (waiting != null && waiting.slot() == feed.lastFedSlot()) {
             tryHash(waiting);
         }
     }
 
     private void orderIfDue(ComparisonSchedule due, long nowMillis) {
         List<NodeId> running = partners().stream()
-                .filter(node -> parts.ports.frameVersion(node) >= FrameFormat.COMPARISON_VERSION)
-                .filter(parts.ports::isReachable)
+                .filter(node -> ports.frameVersion(node) >= FrameFormat.COMPARISON_VERSION)
+                .filter(ports::isReachable)
                 .toList();
-        boolean lacksAnswer = !answers.hasAnswered(parts.self.node(), due.orderedSlot())
+        boolean lacksAnswer = !answers.hasAnswered(self.node(), due.orderedSlot())
                 || running.stream().anyMatch(node -> !answers.hasAnswered(node, due.orderedSlot()));
         boolean lacksFiles = running.stream().anyMatch(answers::lacksFilesFor);
         if (!running.isEmpty()
-                && parts.feed.applied() > 0
-                && due.begin(nowMillis, parts.feed.applied(), lacksAnswer, lacksFiles, answers.costMillis())) {
-            ReplicaStatus status = parts.replica.status();
+                && feed.applied() > 0
+                && due.begin(nowMillis, feed.applied(), lacksAnswer, lacksFiles, answers.costMillis())) {
+            ReplicaStatus status = replica.status();
             var order = new ComparisonOrder(status.knownChosen() + status.inFlightSlots(), lacksFiles);
-            running.forEach(node -> parts.outbox.send(node, order));
+            running.forEach(node -> outbox.send(node, order));
             onOrder(order);
         }
     }
 
     /** Returns the members with which this one compares. Two learners need no link, so they are no partners. */
     private List<NodeId> partners() {
-        MembershipHistory history = parts.replica.history();
+        MembershipHistory history = replica.history();
         if (history == null) {
             return List.of();
         }
         Membership members = history.current();
         List<NodeId> partners = new ArrayList<>();
         members.fullVoters().forEach(voter -> partners.add(voter.node()));
-        if (members.isVoter(parts.self)) {
+        if (members.isVoter(self)) {
             partners.addAll(members.learners());
         }
-        partners.remove(parts.self.node());
+        partners.remove(self.node());
         return partners;
     }
 
@@ -149,8 +183,8 @@ public final class StateComparison {
         if (schedule == null) {
             return;
         }
-        schedule.onOrder(order.slot(), parts.clock.iterationMillis());
-        long fedSlot = parts.feed.lastFedSlot();
+        schedule.onOrder(order.slot(), clock.iterationMillis());
+        long fedSlot = feed.lastFedSlot();
         if (order.slot() >= fedSlot
                 && (waiting == null || waiting.slot() < fedSlot || order.slot() <= waiting.slot())) {
             waiting = order;
@@ -162,14 +196,14 @@ public final class StateComparison {
         isHashing = false;
         snapshots.endReservation();
         if (own != null && own.slot() >= restoredSlot) {
-            partners().forEach(node -> parts.outbox.send(node, own));
-            onAnswer(parts.self.node(), own);
+            partners().forEach(node -> outbox.send(node, own));
+            onAnswer(self.node(), own);
         }
     }
 
     public void onAnswer(NodeId from, ComparisonAnswer answer) {
-        if (schedule != null && (from.equals(parts.self.node()) || partners().contains(from))) {
-            schedule.onAnswer(parts.clock.iterationMillis());
+        if (schedule != null && (from.equals(self.node()) || partners().contains(from))) {
+            schedule.onAnswer(clock.iterationMillis());
             answers.add(from, answer);
         }
     }
@@ -185,7 +219,7 @@ public final class StateComparison {
     /** Ends all reports, because a snapshot of this slot has replaced the state. */
     public void onRestored(long slot) {
         restoredSlot = slot;
-        answers.forget(parts.self.node());
+        answers.forget(self.node());
     }
 
     /** Returns the difference that the node currently reports, or null. */

@@ -7,8 +7,11 @@ import io.paxos.internal.model.Founding;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.apply.SnapshotInterval;
+import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.DriverOptions;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.FrameSender;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 
 /**
@@ -24,19 +27,22 @@ interface StatePolicy {
 
     /** Selects the policy. {@code retainServed} protects the snapshot that the schedule holds from deletion. */
     static StatePolicy of(
-            DriverParts parts,
+            MemberId self,
+            ApplyFeed feed,
+            FrameSender outbox,
+            DriverPorts peers,
+            SnapshotPorts ports,
             SnapshotSchedule schedule,
             SnapshotFetch fetch,
             ReplayCost cost,
             DriverOptions options,
             Runnable retainServed) {
-        if (parts.self.isWitness()) {
-            return new WitnessPolicy(parts, schedule, fetch, cost);
+        if (self.isWitness()) {
+            return new WitnessPolicy(ports, schedule, fetch, feed, cost, outbox, peers);
         }
-        SnapshotPorts ports = parts.workers.snapshots();
         return switch (ports.stateKind()) {
-            case MEMORY -> new MemoryPolicy(ports, schedule, parts.feed, cost);
-            case STORE -> new StorePolicy(ports, schedule, fetch, parts.outbox, options, retainServed);
+            case MEMORY -> new MemoryPolicy(ports, schedule, feed, cost);
+            case STORE -> new StorePolicy(ports, schedule, fetch, outbox, options, retainServed);
         };
     }
 

@@ -4,7 +4,9 @@ package io.paxos.internal.node.driver.state;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message.SnapshotOrder;
 import io.paxos.internal.message.Message.SnapshotRequest;
-import io.paxos.internal.node.driver.DriverParts;
+import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.FrameSender;
 import io.paxos.model.NodeId;
 
 /**
@@ -12,11 +14,20 @@ import io.paxos.model.NodeId;
  * offers none of them, and it fetches the oldest one, to keep as much log as possible.
  */
 final class WitnessPolicy extends MemoryPolicy {
-    private final DriverParts parts;
+    private final FrameSender outbox;
+    private final DriverPorts peers;
 
-    WitnessPolicy(DriverParts parts, SnapshotSchedule schedule, SnapshotFetch fetch, ReplayCost cost) {
-        super(parts.workers.snapshots(), schedule, parts.feed, cost);
-        this.parts = parts;
+    WitnessPolicy(
+            SnapshotPorts ports,
+            SnapshotSchedule schedule,
+            SnapshotFetch fetch,
+            ApplyFeed feed,
+            ReplayCost cost,
+            FrameSender outbox,
+            DriverPorts peers) {
+        super(ports, schedule, feed, cost);
+        this.outbox = outbox;
+        this.peers = peers;
         fetch.preferOldest();
     }
 
@@ -28,18 +39,18 @@ final class WitnessPolicy extends MemoryPolicy {
     /** An older release would send its whole state to a witness. */
     @Override
     public boolean mayFetchFrom(NodeId node) {
-        return parts.ports.frameVersion(node) >= FrameFormat.HOST_VERSION;
+        return peers.frameVersion(node) >= FrameFormat.HOST_VERSION;
     }
 
     @Override
     public boolean takeRequest(NodeId from, SnapshotRequest request) {
-        parts.outbox.send(from, SnapshotServer.noSnapshot(request.nonce()));
+        outbox.send(from, SnapshotServer.noSnapshot(request.nonce()));
         return true;
     }
 
     @Override
     public boolean takeOrder(NodeId from, SnapshotOrder order, boolean canServe, long nowMillis) {
-        parts.outbox.send(from, SnapshotServer.noSnapshot(order.nonce()));
+        outbox.send(from, SnapshotServer.noSnapshot(order.nonce()));
         return true;
     }
 }
