@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport;
 
+import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
@@ -18,9 +19,9 @@ import java.util.Set;
  *
  * <p>The node calls {@link #start} once, then {@link #send} and {@link #flush} repeatedly, and finally {@link #close}.
  *
- * <p>Override {@link #frameVersion}, because its default disables membership changes and the comparison of state. For
- * slow links, return at least 4 there, and implement {@link #backloggedPeers} and {@link #congestedPeers}. A transport
- * that wraps another must forward every method.
+ * <p>Override {@link #frameVersion}, because its default keeps the log from switching to newer formats. For slow
+ * links, implement {@link #backloggedPeers} and {@link #congestedPeers}. A transport that wraps another must forward
+ * every method.
  *
  * <p>To test an implementation, extend {@code TransportContract}. It needs JUnit Jupiter, and a Maven dependency on
  * {@code paxos-core} with the type {@code test-jar}. If your project is a module, set {@code useModulePath} to false
@@ -62,12 +63,15 @@ public interface Transport extends AutoCloseable {
     boolean isReachable(NodeId node);
 
     /**
-     * Returns the highest frame version that both this node and the peer read, or 1 if that is unknown. The transport
-     * drops messages of a higher version. The value can rise or fall when the peer restarts. Any thread may call this
-     * method, and it must not block.
+     * Returns the highest frame version that both this node and the peer read. The transport drops messages of a higher
+     * version. The value can rise or fall when the peer restarts. Any thread may call this method, and it must not
+     * block.
+     *
+     * <p>Return 7, the default, if the version is unknown. That is the version of release 0.6.0, the oldest peer that
+     * this library works with. A lower value counts as 7, so the transport must keep older peers away.
      */
     default int frameVersion(NodeId peer) {
-        return 1;
+        return FrameFormat.PEER_VERSION_MIN;
     }
 
     /**

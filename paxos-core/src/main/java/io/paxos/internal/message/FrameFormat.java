@@ -49,8 +49,11 @@ public final class FrameFormat {
     /** First four bytes of every frame. The first byte is not ASCII, which distinguishes frames from text protocols. */
     public static final int MAGIC = 0xF1_50_58_53;
 
-    /** The lowest frame version. Every member reads it. */
+    /** The version of the oldest layouts. Most messages still have it. */
     public static final int VERSION = 1;
+
+    /** Every peer must read the frames up to this version, which came with release 0.6.0. */
+    public static final int PEER_VERSION_MIN = 7;
 
     /** The highest frame version that this class reads and writes. */
     public static final int VERSION_MAX = 8;

@@ -2,19 +2,15 @@
 package io.paxos.examples.kv;
 
 import static io.paxos.examples.kv.CounterHost.GROUPS;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.build.Release;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -25,10 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Real host processes with dormant replicas meet kills, losses of power, and rollbacks to released versions. */
+/** Real host processes with dormant replicas meet kills, losses of power, and a rollback to the last release. */
 @Tag("upgrade")
 @Timeout(900)
 class DormantHostsIT {
@@ -106,44 +100,10 @@ class DormantHostsIT {
         }
     }
 
+    /** Each version opens the table of the other, and wakes its replicas. */
     @Test
-    @Tag("thorough")
-    void version040ServesDormantReplicasAndItsStaleTableDoesNoHarm() throws Exception {
-        String released = classPathOf(Release.FOURTH);
-        try (CounterHosts hosts = new CounterHosts(home, home)) {
-            // n3 is not upgraded, so that the rollback stays possible.
-            hosts.startStopped(classPathOf(Release.SIXTH), DORMANT_AFTER_MILLIS);
-            hosts.stop(1);
-            hosts.stop(2);
-            hosts.startStopped(CLASS_PATH, DORMANT_AFTER_MILLIS);
-            writeOnce(hosts, IntStream.rangeClosed(1, GROUPS));
-            awaitDormant(hosts, GROUPS);
-            hosts.stop(1);
-            hosts.stop(2);
-            hosts.kill(3);
-            Path table = hosts.directoryOf(1).resolve("dormant");
-            byte[] rows = Files.readAllBytes(table);
-
-            hosts.startStopped(released);
-            assertCounters(hosts);
-            writeOnce(hosts, IntStream.rangeClosed(1, GROUPS).filter(group -> group % 2 == 0));
-            hosts.killAll();
-            assertArrayEquals(rows, Files.readAllBytes(table));
-
-            // With an explicit dormantAfter, a host that trusted the stale table would not load its dormant replicas.
-            hosts.startStopped(CLASS_PATH, "600000");
-            assertEquals(Collections.nCopies(3, (long) GROUPS), hosts.askAll("loaded"));
-            assertCounters(hosts);
-            writeOnce(hosts, IntStream.rangeClosed(1, GROUPS));
-            assertCounters(hosts);
-        }
-    }
-
-    /** These releases have dormant replicas too. Each version opens the table of the other, and wakes its replicas. */
-    @ParameterizedTest
-    @EnumSource(value = Release.class, from = "FIFTH")
-    void replicasFallDormantAndWakeDuringAnUpgradeAndItsRollback(Release release) throws Exception {
-        String released = classPathOf(release);
+    void replicasFallDormantAndWakeDuringAnUpgradeAndItsRollback() throws Exception {
+        String released = releasedClassPath();
         try (CounterHosts hosts = new CounterHosts(home, home)) {
             hosts.startStopped(released, DORMANT_AFTER_MILLIS);
             writeOnce(hosts, IntStream.rangeClosed(1, GROUPS));
@@ -159,13 +119,13 @@ class DormantHostsIT {
     }
 
     /** Returns the class path on which {@link CounterHost} runs with the library of the release. */
-    private static String classPathOf(Release release) throws IOException, URISyntaxException {
+    private static String releasedClassPath() throws IOException, URISyntaxException {
         Path testClasses = Path.of(CounterHost.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        return ReleasedServer.classPath(release) + File.pathSeparator + testClasses;
+        return ReleasedServer.classPath() + File.pathSeparator + testClasses;
     }
 
     /** A connected client would keep the replicas running. */

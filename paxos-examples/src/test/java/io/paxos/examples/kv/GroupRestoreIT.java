@@ -2,21 +2,16 @@
 package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.build.Release;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.admin.HttpAnswer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -129,39 +124,6 @@ class GroupRestoreIT {
         }
     }
 
-    @Test
-    @Tag("thorough")
-    @Tag("upgrade")
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void theSecondReleaseRefusesTheDirectoryAndTheHelloOfAHost() throws IOException {
-        List<String> released = ReleasedServer.program(Release.SECOND);
-        try (KvCluster cluster = KvCluster.start(home, List.of("--groups=4"))) {
-            GroupOperator operator = new GroupOperator(cluster, home);
-            operator.write(0, "kept");
-            cluster.stop(2);
-            Map<Path, Long> files = sizesIn(home.resolve("n3"));
-            cluster.start(2, released, List.of());
-            KvCluster.await("end of the release", () -> !cluster.isAlive(2));
-            assertNotEquals(0, cluster.exitCode(2));
-            assertTrue(cluster.logText(2).contains("format version 2"), cluster.logText(2));
-            assertEquals(files, sizesIn(home.resolve("n3")));
-
-            Files.move(home.resolve("n3"), home.resolve("host"));
-            cluster.start(2, released, List.of());
-            KvCluster.await("refusal of the hello", () -> cluster.logText(2).contains("group " + Integer.MAX_VALUE));
-            assertEquals("no", cluster.info(2, "ready"));
-            assertTrue(cluster.info(0, "host_n3").contains("reachable=no"));
-            operator.run("host list --server @3").assertFailed(1, "runs a version without groups");
-            cluster.stop(2);
-
-            Files.move(home.resolve("n3"), home.resolve("release"));
-            Files.move(home.resolve("host"), home.resolve("n3"));
-            cluster.start(2, List.of("--groups=4"));
-            operator.await("status @1,@2,@3", 0);
-            operator.assertValues(2, 4, group -> "kept");
-        }
-    }
-
     /** Sends no request to any group. */
     private static void awaitSleepWithLeaders(int... adminPorts) {
         KvCluster.await(
@@ -179,12 +141,5 @@ class GroupRestoreIT {
                         .findFirst()
                         .orElse(Double.NaN))
                 .sum();
-    }
-
-    private static Map<Path, Long> sizesIn(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.collect(
-                    Collectors.toMap(file -> file, file -> file.toFile().length()));
-        }
     }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.paxos.build.Effort;
-import io.paxos.build.Release;
 import io.paxos.internal.host.runtime.HostFiles;
 import java.io.File;
 import java.io.IOException;
@@ -65,13 +64,12 @@ class KillIT {
     @Tag("thorough")
     @Tag("upgrade")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void groupsSurviveRepeatedCrashesAndRollBackOnceSettled() throws IOException {
-        List<String> released = ReleasedServer.program(Release.THIRD);
-        List<String> lastRelease = ReleasedServer.program(Release.SIXTH);
+    void groupsSurviveRepeatedCrashesAndRollBack() throws IOException {
+        List<String> released = ReleasedServer.program();
         Consumer<KvCluster> startMixed = cluster -> { // The upgrade of n3 would end the rollback.
             cluster.start(0, GROUPS);
             cluster.start(1, GROUPS);
-            cluster.start(2, lastRelease, GROUPS);
+            cluster.start(2, released, GROUPS);
         };
         withBusyGroups(startMixed, (disk, operator, clients) -> {
             KvCluster cluster = operator.cluster();
@@ -85,13 +83,7 @@ class KillIT {
                 hosts().forEach(cluster::awaitReady);
             }
             killWhileSharing(operator, clients);
-            cluster.start(0, released, GROUPS);
-            KvCluster.await("the refusal", () -> cluster.logText(0).contains("is not supported"));
-            cluster.kill(0);
-            hosts().forEach(host -> {
-                operator.run("journal settle ~/n" + (host + 1)).assertSucceeded();
-                cluster.start(host, released, GROUPS);
-            });
+            hosts().forEach(host -> cluster.start(host, released, GROUPS));
         });
     }
 

@@ -3,7 +3,6 @@ package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.paxos.build.Release;
 import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.transport.netty.Ports;
@@ -191,8 +190,8 @@ public final class KvCluster implements AutoCloseable {
     }
 
     /** Starts a node of a release in this JVM. See {@link ReleasedServer#embed}. */
-    void embed(int node, Release release, List<String> more) {
-        embedded[node] = ReleasedServer.embed(release, serverOptions(node, more));
+    void embedReleased(int node, List<String> more) {
+        embedded[node] = ReleasedServer.embed(serverOptions(node, more));
     }
 
     private String[] serverOptions(int node, List<String> more) {

@@ -3,7 +3,6 @@ package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.build.Release;
 import io.paxos.transport.netty.Ports;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
@@ -55,7 +54,7 @@ class MixedClientsIT {
     /** Takes the names of two methods of {@link RemoteAccounts}. */
     @SuppressWarnings("try") // The server only has to run.
     private Object run(ReleasedSide released, String server, String client) throws Exception {
-        Class<?> old = ReleasedServer.link(Release.SIXTH, RemoteAccounts.class);
+        Class<?> old = ReleasedServer.link(RemoteAccounts.class);
         Method start = (released == ReleasedSide.SERVER ? old : RemoteAccounts.class)
                 .getDeclaredMethod(server, Path.class, int.class);
         Method call =

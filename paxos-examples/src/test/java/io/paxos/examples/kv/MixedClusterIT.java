@@ -2,18 +2,14 @@
 package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.InvalidCommandException;
-import io.paxos.build.Release;
 import io.paxos.transport.netty.admin.HttpAnswer;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
@@ -24,37 +20,31 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Upgrades a cluster of each release node by node under load, after a rollback before the last node. */
+/** Upgrades a cluster of the last release node by node under load, after a rollback before the last node. */
 @Tag("upgrade")
 class MixedClusterIT {
 
     @TempDir
     Path home;
 
-    @ParameterizedTest
-    @EnumSource(Release.class)
+    @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void aRollingUpgradeAndItsRollbackLoseNothing(Release release) throws IOException {
-        List<String> released = ReleasedServer.program(release);
+    void aRollingUpgradeAndItsRollbackLoseNothing() throws IOException {
         try (KvCluster cluster = new KvCluster(home)) {
             IntConsumer startCurrent = node -> cluster.embed(
                     node,
-                    Stream.concat(options(release, node).stream(), Stream.of(KvCluster.NO_EARLY_SNAPSHOTS))
+                    Stream.concat(options(node).stream(), Stream.of(KvCluster.NO_EARLY_SNAPSHOTS))
                             .toList());
-            IntConsumer startReleased = release == Release.FIRST
-                    ? node -> cluster.start(node, released, options(release, node))
-                    : node -> cluster.embed(node, release, options(release, node));
+            IntConsumer startReleased = node -> cluster.embedReleased(node, options(node));
             IntStream.range(0, KvCluster.NODES).forEach(startReleased);
             IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
             try (CountingClients clients = CountingClients.start(cluster, "MixedClusterIT")) {
                 clients.awaitProgress();
                 ObjIntConsumer<IntConsumer> replaceFirst = (start, nodes) -> IntStream.range(0, nodes)
-                        .forEach(node -> replace(cluster, clients, node, start, hasStore(release, node)));
+                        .forEach(node -> replace(cluster, clients, node, start, hasStore(node)));
                 replaceFirst.accept(startCurrent, KvCluster.NODES - 1);
-                tryToChangeMembers(cluster, clients, release);
+                changeMembersAndBack(cluster, clients);
                 replaceFirst.accept(startReleased, KvCluster.NODES - 1);
                 replaceFirst.accept(startCurrent, KvCluster.NODES);
                 clients.stopAndCheck();
@@ -62,48 +52,22 @@ class MixedClusterIT {
         }
     }
 
+    /** The rise needs the report of the released member, which then applies it and keeps it in its snapshot. */
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void theAgreedReleaseRisesOnlyAfterTheLastMemberHasLeftTheOlderLibrary() throws IOException {
-        String automatic = "--automatic-release-max=2";
-        int adminPort = KvCluster.freePorts(1)[0];
-        try (KvCluster cluster = new KvCluster(home)) {
-            cluster.embed(0, List.of(automatic, "--admin-port=" + adminPort));
-            cluster.embed(1, List.of(automatic));
-            cluster.embed(2, Release.FOURTH, List.of());
-            IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
-            KvCluster.await(
-                    "the report of n3", () -> cluster.info(0, "member_n3").contains("release=2"));
-            try (CountingClients clients = CountingClients.start(cluster, "MixedClusterIT")) {
-                clients.awaitProgress();
-                clients.stopAndCheck();
-            }
-            assertTrue(HttpAnswer.get(adminPort, "/info").body().contains("agreed_release:1"));
-
-            cluster.stop(2);
-            cluster.embed(2, List.of(automatic));
-
-            awaitRise(adminPort);
-        }
-    }
-
-    /** The rise needs the report of the released member, which then applies it and keeps it in its snapshot. */
-    @ParameterizedTest
-    @EnumSource(value = Release.class, from = "FIFTH")
-    @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void theAgreedReleaseRisesInAMixedClusterAndSurvivesARollback(Release release) {
+    void theAgreedReleaseRisesInAMixedClusterAndSurvivesARollback() {
         String automatic = "--automatic-release-max=2";
         int[] adminPorts = KvCluster.freePorts(2);
         try (KvCluster cluster = new KvCluster(home)) {
             cluster.embed(0, List.of(automatic, "--admin-port=" + adminPorts[0]));
             cluster.embed(1, List.of(automatic));
-            cluster.embed(2, release, List.of(automatic, "--admin-port=" + adminPorts[1]));
+            cluster.embedReleased(2, List.of(automatic, "--admin-port=" + adminPorts[1]));
             IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
             IntStream.of(adminPorts).forEach(MixedClusterIT::awaitRise);
 
             String snapshotSlot = takeSnapshot(cluster, 0);
             cluster.stop(0);
-            cluster.embed(0, release, List.of("--admin-port=" + adminPorts[0]));
+            cluster.embedReleased(0, List.of("--admin-port=" + adminPorts[0]));
 
             cluster.awaitReady(0);
             assertEquals(snapshotSlot, cluster.info(0, "snapshot_slot"));
@@ -116,13 +80,13 @@ class MixedClusterIT {
                 "the rise", () -> HttpAnswer.get(adminPort, "/info").body().contains("agreed_release:2"));
     }
 
-    /** Where the release has stores, n2 keeps its keys in one. Each version then opens the store of the other. */
-    private static boolean hasStore(Release release, int node) {
-        return node == 1 && release.compareTo(Release.THIRD) >= 0;
+    /** Node n2 keeps its keys in a store. Each version then opens the store of the other. */
+    private static boolean hasStore(int node) {
+        return node == 1;
     }
 
-    private static List<String> options(Release release, int node) {
-        return hasStore(release, node) ? List.of("--store=disk") : List.of();
+    private static List<String> options(int node) {
+        return hasStore(node) ? List.of("--store=disk") : List.of();
     }
 
     /** While the second node is down, the only quorum consists of one node of each version. */
@@ -144,18 +108,9 @@ class MixedClusterIT {
         assertEquals("0", cluster.info(node, "damaged_places"), () -> cluster.logText(node));
     }
 
-    /** Only n3 runs the released program. */
-    private static void tryToChangeMembers(KvCluster cluster, CountingClients clients, Release release) {
-        if (release == Release.FIRST) {
-            assertMembersCannotChange(cluster);
-        } else {
-            changeMembersAndBack(cluster, clients);
-        }
-    }
-
     /**
-     * Each version leads one change. In between, every write needs the votes of both versions. The rollback later shows
-     * that the release reads the records of these changes.
+     * Only n3 runs the released program. Each version leads one change. In between, every write needs the votes of both
+     * versions. The rollback later shows that the release reads the records of these changes.
      */
     private static void changeMembersAndBack(KvCluster cluster, CountingClients clients) {
         cluster.makeLeader(0);
@@ -173,14 +128,6 @@ class MixedClusterIT {
                 .allMatch(node -> cluster.info(node, "voters").equals(voters)));
     }
 
-    /** The rollback later shows that the attempt has changed no directory. */
-    private static void assertMembersCannotChange(KvCluster cluster) {
-        cluster.makeLeader(0);
-        cluster.member(1, "demote n2").assertFailed(3, "n3 runs a version without membership changes");
-        cluster.member(2, "demote n2").assertFailed(1, "runs a version without membership changes");
-        assertTrue(cluster.member(0, "list").assertSucceeded().startsWith("version 1,"));
-    }
-
     private static String takeSnapshot(KvCluster cluster, int node) {
         String previous = cluster.info(node, "snapshot_slot");
         try (KvClient client = new KvClient()) {
@@ -192,31 +139,10 @@ class MixedClusterIT {
         return cluster.info(node, "snapshot_slot");
     }
 
+    /** The tool for the log is a {@link PaxosClient}. The others use the Redis port and the node's directory. */
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void aClientKeepsADeclaredCommandFromServersOfTheOlderLibrary() throws IOException {
-        try (KvCluster cluster = new KvCluster(home)) {
-            IntStream.range(0, KvCluster.NODES)
-                    .forEach(node -> cluster.embed(node, Release.FOURTH, cluster.remoteOption(node)));
-            IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
-            try (PaxosClient client = PaxosClient.builder()
-                    .address("127.0.0.1", cluster.remotePort(0))
-                    .requiredRelease(command -> 2)
-                    .connect()) {
-                var refusal = assertThrows(
-                        InvalidCommandException.class, () -> client.submitAndWait(new byte[1], Duration.ofSeconds(30)));
-
-                assertEquals(2, refusal.missingRelease());
-            }
-            IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
-        }
-    }
-
-    /** The tool for the log is a {@link PaxosClient}. The others use the Redis port and the node's directory. */
-    @ParameterizedTest
-    @EnumSource(value = Release.class, from = "FIFTH")
-    @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void theToolsOfAReleaseOperateThisBuild(Release release) throws IOException {
+    void theToolsOfTheReleaseOperateThisBuild() throws IOException {
         Path copy = home.resolve("copy.txt");
         Path backup = home.resolve("n1.backup");
         try (KvCluster cluster = new KvCluster(home);
@@ -228,9 +154,9 @@ class MixedClusterIT {
             IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
             client.callUntilAnswered(cluster.port(0), "SET written-by this-build");
 
-            runTool(release, "log", "copy", "--servers=" + remote, "--hold=copy", copy.toString());
-            runTool(release, "member", "demote", "n2", server);
-            runTool(release, "backup", "--data=" + home.resolve("n1"), "--to=" + backup, server);
+            runTool("log", "copy", "--servers=" + remote, "--hold=copy", copy.toString());
+            runTool("member", "demote", "n2", server);
+            runTool("backup", "--data=" + home.resolve("n1"), "--to=" + backup, server);
 
             assertTrue(Files.readString(copy, StandardCharsets.ISO_8859_1).contains("written-by"));
             awaitVoters(cluster, "[n1, n3]");
@@ -238,9 +164,8 @@ class MixedClusterIT {
         }
     }
 
-    private static void runTool(Release release, String... arguments) throws IOException {
-        List<String> command =
-                KvCluster.java(CurrentServer.SHORT_RUN, ReleasedServer.program(release), List.of(arguments));
+    private static void runTool(String... arguments) throws IOException {
+        List<String> command = KvCluster.java(CurrentServer.SHORT_RUN, ReleasedServer.program(), List.of(arguments));
         Tools.must(command.toArray(String[]::new));
     }
 }

@@ -3,8 +3,6 @@ package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.build.Release;
-import io.paxos.examples.kv.resp.RespProbe;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,10 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Upgrades the hosts of each release with groups one by one under load, after a rollback before the last host. */
+/** Upgrades the hosts of the last release one by one under load, after a rollback before the last host. */
 @Tag("upgrade")
 class MixedHostsIT {
 
@@ -27,14 +23,13 @@ class MixedHostsIT {
     @TempDir
     Path home;
 
-    @ParameterizedTest
-    @EnumSource(value = Release.class, from = "THIRD")
+    @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void aRollingUpgradeAndItsRollbackLoseNothing(Release release) {
+    void aRollingUpgradeAndItsRollbackLoseNothing() {
         try (KvCluster cluster = new KvCluster(home)) {
             GroupOperator operator = new GroupOperator(cluster, home);
             IntConsumer startCurrent = host -> cluster.embed(host, List.of(GROUPS));
-            IntConsumer startReleased = host -> cluster.embed(host, release, List.of(GROUPS));
+            IntConsumer startReleased = host -> cluster.embedReleased(host, List.of(GROUPS));
             IntStream.range(0, KvCluster.NODES).forEach(startReleased);
             awaitHealthy(operator);
             // The hash tags belong to the groups 1 and 2.
@@ -54,32 +49,6 @@ class MixedHostsIT {
                 awaitHealthy(operator);
                 clients.forEach(CountingClients::stopAndCheck);
             }
-        }
-    }
-
-    @Test
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void commitTimeBeginsOnlyAfterTheLastHostIsUpgraded() {
-        try (KvCluster cluster = new KvCluster(home)) {
-            GroupOperator operator = new GroupOperator(cluster, home);
-            cluster.embed(0, Release.THIRD, List.of(GROUPS));
-            cluster.embed(1, List.of(GROUPS, "--commit-time"));
-            cluster.embed(2, List.of(GROUPS, "--commit-time"));
-            IntStream.range(0, KvCluster.NODES).forEach(cluster::awaitReady);
-            operator.write(1, "mixed");
-            operator.assertValues(0, 2, group -> "mixed");
-            KvCluster.await(
-                    "the advice", () -> RespProbe.ask(cluster.port(1), "INFO").contains("start or upgrade [n1]"));
-            operator.run("backup --consistent --to ~/early --server @2").assertFailed(1, "start or upgrade [n1]");
-
-            cluster.stop(0);
-            cluster.embed(0, List.of(GROUPS));
-            awaitHealthy(operator);
-            KvCluster.await("the next comparison of clocks", () -> !RespProbe.ask(cluster.port(1), "INFO")
-                    .contains("start or upgrade"));
-
-            operator.run("backup --consistent --to ~/all --server @2").assertSucceeded();
-            operator.assertValues(0, 2, group -> "mixed");
         }
     }
 

@@ -2,7 +2,6 @@
 package io.paxos.examples.kv;
 
 import io.paxos.build.Prerequisites;
-import io.paxos.build.Release;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -14,16 +13,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /**
- * Compiles the server of a release from the git history, against the third-party libraries of this build. A test that
- * uses it has the tag {@code upgrade}. If the history is missing, it ends with {@link Prerequisites#missing}.
+ * Compiles the server of the last release from the git history, against the third-party libraries of this build. A test
+ * that uses it has the tag {@code upgrade}. If the history is missing, it ends with {@link Prerequisites#missing}.
  */
 final class ReleasedServer {
+
+    /** Version 0.6.0, the oldest that works as a peer. The data of earlier releases is tested with archives. */
+    static final String COMMIT = "673c4123";
 
     private static final List<String> MODULES = List.of("paxos-core", "paxos-transport-netty", "paxos-examples");
 
@@ -31,56 +32,51 @@ final class ReleasedServer {
         "netty", "slf4j-api", "logback", "picocli", "HdrHistogram", "jspecify", "micrometer", "prometheus", "rocksdbjni"
     };
 
-    /** The servers of one release share their classes, so the JIT compiles them once. */
-    private static final Map<Release, ClassLoader> LOADERS = new EnumMap<>(Release.class);
+    /** The released servers share their classes, so the JIT compiles them once. */
+    private static @Nullable ClassLoader sharedLoader;
 
     private ReleasedServer() {}
 
     /** Returns the JVM arguments that start the released program. */
-    static List<String> program(Release release) throws IOException {
-        return List.of("-cp", classPath(release), "io.paxos.examples.kv.Main");
+    static List<String> program() throws IOException {
+        return List.of("-cp", classPath(), "io.paxos.examples.kv.Main");
     }
 
     /** Returns the released classes that the server needs, and their libraries. */
-    static String classPath(Release release) throws IOException {
-        return jar(release) + File.pathSeparator + Tools.libraries(LIBRARIES);
+    static String classPath() throws IOException {
+        return jar() + File.pathSeparator + Tools.libraries(LIBRARIES);
     }
 
-    /**
-     * Starts the released server in this JVM. Closing it does what SIGTERM does to a process. The first release has no
-     * method for this, and needs {@link #program}.
-     */
-    static AutoCloseable embed(Release release, String... arguments) {
+    /** Starts the released server in this JVM. Closing it does what SIGTERM does to a process. */
+    static AutoCloseable embed(String... arguments) {
         try {
-            ClassLoader loader = loaderOf(release);
+            ClassLoader loader = loader();
             Class<?> command = loader.loadClass("io.paxos.examples.kv.ServerCommand");
             Constructor<?> constructor = command.getDeclaredConstructor();
             Method start = command.getDeclaredMethod("start");
             constructor.setAccessible(true);
             start.setAccessible(true);
             CommandLine parser = new CommandLine(constructor.newInstance());
-            if (release.compareTo(Release.FIFTH) >= 0) { // Earlier releases name their converters in annotations.
-                loader.loadClass("io.paxos.examples.kv.CommandSetup")
-                        .getMethod("applyTo", CommandLine.class)
-                        .invoke(null, parser);
-            }
+            loader.loadClass("io.paxos.examples.kv.CommandSetup")
+                    .getMethod("applyTo", CommandLine.class)
+                    .invoke(null, parser);
             parser.parseArgs(arguments);
             return (AutoCloseable) start.invoke(parser.getCommand());
         } catch (IOException | ReflectiveOperationException e) {
-            throw new AssertionError("the server of " + release.commit() + " did not start", e);
+            throw new AssertionError("the server of " + COMMIT + " did not start", e);
         }
     }
 
     /** Returns a copy of a class of these tests that uses the release's library. */
-    static Class<?> link(Release release, Class<?> program) throws IOException, ClassNotFoundException {
-        return loaderOf(release).loadClass(program.getName());
+    static Class<?> link(Class<?> program) throws IOException, ClassNotFoundException {
+        return loader().loadClass(program.getName());
     }
 
-    private static synchronized ClassLoader loaderOf(Release release) throws IOException {
-        if (!LOADERS.containsKey(release)) {
-            LOADERS.put(release, new ReleaseLoader(jar(release)));
+    private static synchronized ClassLoader loader() throws IOException {
+        if (sharedLoader == null) {
+            sharedLoader = new ReleaseLoader(jar());
         }
-        return LOADERS.get(release);
+        return sharedLoader;
     }
 
     /** Takes the project's classes only from the release and these tests, and the libraries from this JVM. */
@@ -105,24 +101,24 @@ final class ReleasedServer {
         }
     }
 
-    private static Path jar(Release release) throws IOException {
-        Path home = Path.of("target", "release-" + release.commit()).toAbsolutePath();
+    private static Path jar() throws IOException {
+        Path home = Path.of("target", "release-" + COMMIT).toAbsolutePath();
         Path jar = home.resolve("server.jar");
         Path lockFile = Files.createDirectories(home).resolve("lock");
         try (FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock(); // Test JVMs run in parallel. The first one compiles, and later builds reuse its jar.
             if (!Files.exists(jar)) {
-                build(release.commit(), home, jar, Tools.libraries(LIBRARIES));
+                build(home, jar, Tools.libraries(LIBRARIES));
             }
         }
         return jar;
     }
 
-    private static void build(String commit, Path home, Path jar, String libraries) throws IOException {
+    private static void build(Path home, Path jar, String libraries) throws IOException {
         Path sources = home.resolve("sources.zip");
-        Tools.Run export = Tools.run("git", "-C", "..", "archive", "--output=" + sources, commit, "*/src/main/*");
+        Tools.Run export = Tools.run("git", "-C", "..", "archive", "--output=" + sources, COMMIT, "*/src/main/*");
         if (!export.isFine()) {
-            Prerequisites.missing("git cannot provide the released commit " + commit
+            Prerequisites.missing("git cannot provide the released commit " + COMMIT
                     + ". Use a clone with the whole history, or run git fetch --unshallow: " + export.output());
         }
         Archives.extract(sources, home);
@@ -145,10 +141,8 @@ final class ReleasedServer {
                 "-sourcepath",
                 String.join(File.pathSeparator, sourcePath),
                 examples + "java/io/paxos/examples/kv/Main.java"));
-        Path valueMachine = home.resolve("paxos-core/src/main/java/io/paxos/typed/ValueMachine.java");
-        if (Files.exists(valueMachine)) { // The server does not use it, but SharesService does.
-            arguments.add(valueMachine.toString());
-        }
+        // The server does not use this class, but SharesService does.
+        arguments.add(home + "/paxos-core/src/main/java/io/paxos/typed/ValueMachine.java");
         Tools.runJdkTool("javac", arguments.toArray(String[]::new));
         Path partial = home.resolve("partial.jar");
         Tools.runJdkTool("jar", "c0f", partial.toString(), "-C", classes, ".", "-C", examples + "resources", ".");

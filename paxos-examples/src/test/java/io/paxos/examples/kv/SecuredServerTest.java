@@ -140,7 +140,7 @@ class SecuredServerTest {
             server.runAs("nobody", "member", "list", "--server", redis).assertFailed(1, "wrong password");
             assertTrue(log().matches("(?s).*user 'admin' from \\S+ sends BGSAVE.*"), this::log);
             try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), server.clientPort)) {
-                plain.getOutputStream().write(ClientCodec.encode(new ClientMessage.Hello(1, 4, 1 << 20, "", "plain")));
+                plain.getOutputStream().write(ClientCodec.encode(new ClientMessage.Hello(1, 5, 1 << 20, "", "plain")));
                 String answer = new String(plain.getInputStream().readAllBytes(), UTF_8);
                 assertFalse(answer.contains("needs a login"), "the client port must refuse plain TCP before the login");
             }

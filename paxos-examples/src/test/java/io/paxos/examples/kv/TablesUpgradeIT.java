@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.build.Release;
 import io.paxos.transport.netty.Ports;
 import java.io.File;
 import java.io.IOException;
@@ -76,14 +75,14 @@ class TablesUpgradeIT {
         Path classes = root.resolve("classes");
         String classPath = String.join(
                 File.pathSeparator,
-                ReleasedServer.classPath(Release.SIXTH),
+                ReleasedServer.classPath(),
                 classes.toString(),
                 Tools.libraries("jackson"),
                 Path.of("target", "test-classes").toString());
         String jackson2 = Stream.of("databind", "core")
                 .map(part -> File.pathSeparator + Path.of("target", "oldest", "jackson-" + part + "-2.15.0.jar"))
                 .collect(Collectors.joining());
-        Path sources = Path.of("target", "release-" + Release.SIXTH.commit(), "paxos-core", "src", "main", "java");
+        Path sources = Path.of("target", "release-" + ReleasedServer.COMMIT, "paxos-core", "src", "main", "java");
         Tools.runJdkTool(
                 "javac",
                 "-proc:none",

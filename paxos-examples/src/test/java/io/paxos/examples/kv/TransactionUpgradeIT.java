@@ -4,7 +4,6 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.build.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,10 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Transactions across the upgrade from a release. The keys b, c and a belong to the groups 1, 2 and 3. */
+/** Transactions across the upgrade from the last release. The keys b, c and a belong to the groups 1, 2 and 3. */
 @Tag("upgrade")
 @Timeout(300)
 class TransactionUpgradeIT {
@@ -31,14 +28,14 @@ class TransactionUpgradeIT {
 
     /**
      * Group 3 lives on n3 alone. The others keep their locks while they wait five election timeouts for its vote.
-     * {@link FifthReleaseShopIT} has an open transaction of version 0.5.0.
+     * {@link FourthReleaseLedgerIT} and {@link FifthReleaseShopIT} have the data of earlier versions.
      */
     @Test
     @Tag("thorough")
     void aTransactionThatKilledServersLeftOpenCommitsAfterTheUpgrade() throws IOException {
         List<String> options = List.of(
                 "--groups=3", "--replicas=1", "--cross-slot", "--election-timeout=4s", "--timeout-millis=60000");
-        try (KvCluster cluster = new KvCluster(home).withProgram(ReleasedServer.program(Release.FOURTH));
+        try (KvCluster cluster = new KvCluster(home).withProgram(ReleasedServer.program());
                 KvClient client = new KvClient()) {
             GroupOperator operator = new GroupOperator(cluster, home);
             cluster.restartStopped(options);
@@ -60,29 +57,20 @@ class TransactionUpgradeIT {
         }
     }
 
-    /** Every group has replicas of 0.4.0 and of this build, and hosts of both versions take transactions. */
+    /** Every group has replicas of both versions, and hosts of both versions take transactions. */
     @Test
-    void aMixedClusterCommitsAfterEachStepOfTheUpgrade() throws IOException {
-        try (KvCluster cluster = new KvCluster(home)) {
-            startAndUpgrade(new GroupOperator(cluster, home), Release.FOURTH, KvCluster.NODES);
-        }
-    }
-
-    /** These releases know version 2 of the exchange, so the transactions do not prevent a rollback. */
-    @ParameterizedTest
-    @EnumSource(value = Release.class, from = "FIFTH")
-    void aMixedClusterCommitsAfterEachStepOfTheUpgradeAndOfItsRollback(Release release) throws IOException {
+    void aMixedClusterCommitsAfterEachStepOfTheUpgradeAndOfItsRollback() throws IOException {
         try (KvCluster cluster = new KvCluster(home)) {
             GroupOperator operator = new GroupOperator(cluster, home);
-            startAndUpgrade(operator, release, KvCluster.NODES - 1);
-            replaceHosts(operator, KvCluster.NODES - 1, host -> cluster.embed(host, release, REPLICATED));
+            startAndUpgrade(operator, KvCluster.NODES - 1);
+            replaceHosts(operator, KvCluster.NODES - 1, host -> cluster.embedReleased(host, REPLICATED));
             replaceHosts(operator, KvCluster.NODES, host -> cluster.embed(host, REPLICATED));
         }
     }
 
-    private void startAndUpgrade(GroupOperator operator, Release release, int hosts) throws IOException {
+    private void startAndUpgrade(GroupOperator operator, int hosts) throws IOException {
         KvCluster cluster = operator.cluster();
-        IntStream.range(0, KvCluster.NODES).forEach(host -> cluster.embed(host, release, REPLICATED));
+        IntStream.range(0, KvCluster.NODES).forEach(host -> cluster.embedReleased(host, REPLICATED));
         payThroughEachHost(operator);
         replaceHosts(operator, hosts, host -> cluster.embed(host, REPLICATED));
     }

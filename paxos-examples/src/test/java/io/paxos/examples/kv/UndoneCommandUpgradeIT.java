@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.paxos.FailedCommand;
 import io.paxos.Outcome;
-import io.paxos.build.Release;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.typed.Codec;
@@ -40,7 +39,7 @@ class UndoneCommandUpgradeIT {
     private static final String CURRENT = System.getProperty("java.class.path");
     private static final String TWO_STEPS = "two-steps";
 
-    /** More than fit into the one file that 0.5.0 reads. */
+    /** More than fit into the file {@code failed-commands}, so that it gets archives. */
     private static final int MANY_SKIPS = 300;
 
     private final int[] memberPorts = {Ports.free(), Ports.free(), Ports.free()};
@@ -58,21 +57,18 @@ class UndoneCommandUpgradeIT {
                 .forEach(process -> process.destroyForcibly().onExit().join());
     }
 
-    private static String classPathOf(Release release) throws IOException {
-        return ReleasedServer.classPath(release) + File.pathSeparator + Path.of("target", "test-classes");
+    private static String releasedClassPath() throws IOException {
+        return ReleasedServer.classPath() + File.pathSeparator + Path.of("target", "test-classes");
     }
 
     /** n3 never gets this build, so that the rollback stays possible. */
     @Test
     void eachExceptionCostsOneRequestAndStaysWithoutEffect() throws Exception {
-        String released = classPathOf(Release.FIFTH);
+        String released = releasedClassPath();
         start(0, CURRENT, "");
         start(1, CURRENT, "");
-        start(2, released, "wait");
+        start(2, released, "");
         sendPairs(0, 3);
-
-        stop(2);
-        start(2, classPathOf(Release.SIXTH), "");
         sendPairs(2, MANY_SKIPS);
 
         if (OS.LINUX.isCurrentOs()) { // Elsewhere, a member that was killed needs a forced skip.
@@ -97,7 +93,7 @@ class UndoneCommandUpgradeIT {
 
     @Test
     void halfOfACommandStaysUntilTheLastMemberIsUpgraded() throws Exception {
-        String released = classPathOf(Release.SIXTH);
+        String released = releasedClassPath();
         for (int i = 0; i < 3; i++) {
             start(i, released, TWO_STEPS);
         }

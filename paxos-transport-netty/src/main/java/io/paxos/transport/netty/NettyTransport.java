@@ -339,7 +339,7 @@ public final class NettyTransport implements Transport, PieceLender {
     @Override
     public int frameVersion(NodeId peer) {
         OutboundLink link = linkTo(peer);
-        return link == null ? FrameFormat.VERSION : link.frameVersion();
+        return link == null ? FrameFormat.PEER_VERSION_MIN : link.frameVersion();
     }
 
     @Override

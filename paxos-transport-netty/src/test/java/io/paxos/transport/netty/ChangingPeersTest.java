@@ -105,7 +105,7 @@ class ChangingPeersTest {
         assertEquals(ConnectionSecurity.TLS, stale.transport.security(N2));
 
         leader.transport.close();
-        until("the unknown node is forgotten", () -> stale.transport.frameVersion(N2) == 1);
+        until("the unknown node is forgotten", () -> stale.transport.frameVersion(N2) == FrameFormat.PEER_VERSION_MIN);
     }
 
     @Test
@@ -191,7 +191,8 @@ class ChangingPeersTest {
 
     @Test
     void removedNodeIsNotContactedAlthoughItIsConfigured() throws IOException {
-        try (FakePeer peer = new FakePeer(hello -> Fixtures.welcomeOf(2, 1, 1, 4_096)).listening()) {
+        try (FakePeer peer =
+                new FakePeer(hello -> Fixtures.welcomeOf(2, 1, FrameFormat.PEER_VERSION_MIN, 4_096)).listening()) {
             Started node = start(1, builder().peer(N2, HOST, peer.port()));
             until("the connection", () -> node.transport.isReachable(N2));
             node.list(new Peer(N2, Incarnation.NONE, "", true));
@@ -243,7 +244,9 @@ class ChangingPeersTest {
             assertFalse(isWelcomed(node, 99, open));
             assertTrue(isWelcomed(node, 2, open));
             open.get(1).close();
-            until("the node is forgotten", () -> node.transport.frameVersion(new NodeId(100)) == 1);
+            until(
+                    "the node is forgotten",
+                    () -> node.transport.frameVersion(new NodeId(100)) == FrameFormat.PEER_VERSION_MIN);
             assertTrue(isWelcomed(node, 99, open));
         } finally {
             for (RawConnection connection : open) {

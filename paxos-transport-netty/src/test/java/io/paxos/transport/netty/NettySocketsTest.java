@@ -33,6 +33,7 @@ import io.paxos.message.Frame;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.internal.member.ControlCodec;
+import io.paxos.transport.netty.internal.member.ControlFrame;
 import io.paxos.transport.netty.internal.member.ControlFrame.Reason;
 import io.paxos.transport.netty.internal.member.ControlFrame.Refusal;
 import io.paxos.transport.netty.internal.member.FakePeer;
@@ -126,22 +127,6 @@ class NettySocketsTest {
                 node.flush();
                 return silent.hellos() >= 2;
             });
-        }
-    }
-
-    @Test
-    void idleConnectionOfFrameVersion1CarriesNoProbeAndStaysOpen() throws Exception {
-        try (FakePeer silent = new FakePeer(hello -> welcome(2, 1, FRAME_BYTES_MAX)).listening()) {
-            NettyTransport node = start(
-                    1,
-                    1,
-                    builder().deadPeerTimeout(Duration.ofSeconds(1)).peer(N2, LOOPBACK, silent.port()),
-                    frame -> {});
-            until("connected", () -> node.isReachable(N2));
-            assertFalse(new CountDownLatch(1).await(1_600, TimeUnit.MILLISECONDS));
-            assertTrue(node.isReachable(N2));
-            assertEquals(1, silent.hellos());
-            assertEquals(0, silent.connection().available());
         }
     }
 
@@ -310,10 +295,14 @@ class NettySocketsTest {
         };
     }
 
-    /** Reads one frame and returns its length. */
+    /** Reads one frame and returns its length. Skips the pings and probes before it. */
     private static int frameLength(DataInputStream in) throws IOException {
+        byte[] ping = ControlCodec.encode(new ControlFrame.Ping());
         byte[] header = new byte[FrameFormat.HEADER_BYTES];
-        in.readFully(header);
+        do {
+            in.readFully(header, 0, ping.length);
+        } while (ByteBuffer.wrap(header).getInt() == ByteBuffer.wrap(ping).getInt());
+        in.readFully(header, ping.length, header.length - ping.length);
         int length = FrameFormat.lengthOf(ByteBuffer.wrap(header), 1 << 20);
         in.skipNBytes(length - header.length);
         return length;
@@ -552,7 +541,7 @@ class NettySocketsTest {
 
     /** The welcome of a fake peer of frame version 1, which receives no probes. */
     private static byte[] welcome(int number, long boot, int frameBytesMax) {
-        return Fixtures.welcomeOf(number, boot, 1, frameBytesMax);
+        return Fixtures.welcomeOf(number, boot, FrameFormat.PEER_VERSION_MIN, frameBytesMax);
     }
 
     private static boolean isClosedByTheOtherEnd(Socket socket) throws IOException {

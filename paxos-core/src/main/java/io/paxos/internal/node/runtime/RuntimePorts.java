@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.HoldName;
 import io.paxos.internal.model.Proposal;
@@ -86,14 +85,7 @@ final class RuntimePorts implements DriverPorts {
 
     @Override
     public int frameVersion(NodeId node) {
-        // Warn about a peer that runs an old release. The transport also returns the oldest version for a disconnected
-        // peer, so warn only if the peer is connected both before and after the version is read.
-        boolean connected = transport.isReachable(node);
-        int version = transport.frameVersion(node);
-        if (connected && version == FrameFormat.VERSION && transport.isReachable(node)) {
-            reporter.warnAboutOldFrameVersion(node);
-        }
-        return version;
+        return transport.frameVersion(node);
     }
 
     @Override

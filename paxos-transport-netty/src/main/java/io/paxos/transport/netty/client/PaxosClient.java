@@ -503,7 +503,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * }</pre>
      *
      * <p>{@link ReplicatedLog#watch} describes the answers. The watch continues after reconnects and leader changes.
-     * The node pushes the answers. If it runs an older release without watches, the client polls five times a second.
+     * The node pushes the answers.
      *
      * <p>A client can have 1,024 watches. Together, their queries must fit into a frame of the node.
      *

@@ -64,7 +64,7 @@ class LateAnswersTest {
         host.expect(ClientMessage.Hello.class);
         host.send(
                 new Group(0),
-                new ClientMessage.Welcome(4, "test", N1, LIMIT, 64, LIMIT, 64, 1_024, 0, LeaderHint.NONE),
+                new ClientMessage.Welcome(5, "test", N1, LIMIT, 64, LIMIT, 64, 1_024, 0, LeaderHint.NONE),
                 routes(1, route(1, FIRST)));
     }
 

@@ -8,12 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.paxos.HoldResult;
 import io.paxos.LogTrimmedException;
 import io.paxos.ReadLevel;
-import io.paxos.internal.model.Command;
 import io.paxos.internal.model.HoldName;
-import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.client.NodeLimits;
-import io.paxos.internal.node.client.PendingCommand;
-import io.paxos.internal.session.SessionResult;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -28,7 +24,6 @@ import io.paxos.transport.netty.internal.client.NodeLink;
 import io.paxos.transport.netty.internal.client.PendingRead;
 import io.paxos.transport.netty.internal.client.ReaderBinding;
 import io.paxos.transport.netty.internal.client.RemoteWatch;
-import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LogStatus;
@@ -77,11 +72,6 @@ class LogClientTest {
         @Override
         public boolean isInFirstAttempt() {
             return false;
-        }
-
-        @Override
-        public int version() {
-            return ClientCodec.VERSION_WITH_GROUPS;
         }
 
         @Override
@@ -136,28 +126,6 @@ class LogClientTest {
         submit();
         openNextNode(false);
         assertEquals(List.of("n1 ATTACH", "n1 DETACH", "n2 ATTACH"), sent);
-    }
-
-    @Test
-    void aTransactionIsRefusedBeforeItReachesAnOlderHost() {
-        List<CommandOutcome> outcomes = new ArrayList<>();
-        openNextNode(false);
-        client.submit(new PendingCommand(Command.Kind.TRANSACTION, BYTES, deadlineMillis, outcomes::add));
-        submit();
-        SessionId session = links.get(0).attached.get(0);
-
-        client.onMessage(0, new ClientMessage.Attached(session, 2, 0));
-        var opened = new SessionResult(1, SessionResult.Status.APPLIED, Position.FIRST, BYTES);
-        client.onMessage(0, new ClientMessage.Results(session, List.of(opened)));
-        flush();
-        flush();
-
-        String text = "transactions are unavailable: n1 runs an older release; upgrade all hosts";
-        assertEquals(List.of(new CommandOutcome.Refused(CommandOutcome.Reason.NO_LEADER, text)), outcomes);
-        assertEquals(List.of("n1 ATTACH", "n1 ATTACH"), sent);
-        client.onMessage(0, new ClientMessage.Attached(session, 2, 0));
-        flush();
-        assertEquals(List.of("n1 ATTACH", "n1 ATTACH", "n1 SUBMIT"), sent);
     }
 
     @Test

@@ -69,7 +69,7 @@ class LoginTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String PASSWORD = "s\u00e9same-of-this-test";
     private static final byte[] ONE = {1};
-    private static final Hello HELLO = new Hello(1, 4, 1 << 20, "", "test");
+    private static final Hello HELLO = new Hello(1, 5, 1 << 20, "", "test");
     private static final SessionId CHOSEN = new SessionId(0, 7);
 
     private final TestCluster<Counter> cluster = TestCluster.of(1, Counter::new);
@@ -263,15 +263,27 @@ class LoginTest {
     }
 
     @Test
-    void olderClientIsTheDefaultUser() throws IOException {
+    void anOlderClientIsRefusedBeforeItsLogin() throws IOException {
         serveWithGuard();
-        Hello older = new Hello(1, 3, 1 << 20, "", "older");
         assertEquals(
-                new Refusal(Reason.VERSION, "this node needs a login"),
-                wire(older).expect(Refusal.class));
+                new Refusal(
+                        Reason.VERSION,
+                        "the client has protocol version 4, but this node needs 5; upgrade the client to 0.6.0 or later"),
+                wire(new Hello(1, 4, 1 << 20, "", "older")).expect(Refusal.class));
+    }
+
+    @Test
+    void aClientWithoutALoginIsTheDefaultUser() throws IOException {
+        serveWithGuard();
+        assertEquals(
+                new Refusal(Reason.LOGIN, "this node needs a login"),
+                wire(HELLO).expect(Refusal.class));
+
         rights.put("default", ClientRight.WRITE);
-        WireClient client = wire(older);
-        assertEquals(3, client.expect(Welcome.class).version());
+        WireClient client = wire(HELLO);
+        assertEquals(
+                ClientRight.WRITE, client.expect(ClientMessage.LoggedIn.class).right());
+        client.expect(Welcome.class);
         assertEquals(Status.APPLIED, attachAndOpen(client, CHOSEN));
         assertTrue(cluster.node(1).clients().sessionCensus().contains(SessionUser.DEFAULT, CHOSEN));
     }

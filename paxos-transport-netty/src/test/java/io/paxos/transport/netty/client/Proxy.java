@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import io.paxos.transport.netty.internal.wire.ClientCodec;
-import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
@@ -23,9 +20,6 @@ public final class Proxy implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private boolean holding;
-
-    /** Whether to rewrite each hello, so that the connection uses protocol version 1. */
-    public volatile boolean forcesVersionOne;
 
     public Proxy(int target) throws IOException {
         this.target = target;
@@ -75,23 +69,12 @@ public final class Proxy implements AutoCloseable {
                 node.setTcpNoDelay(true);
                 sockets.add(client);
                 sockets.add(node);
-                if (forcesVersionOne) {
-                    passHelloAsVersionOne(client, node);
-                }
                 daemon(() -> pass(client, node));
                 daemon(() -> pass(node, client));
             }
         } catch (IOException closed) {
             // The end of the test.
         }
-    }
-
-    private static void passHelloAsVersionOne(Socket client, Socket node) throws IOException {
-        byte[] header = client.getInputStream().readNBytes(ClientCodec.HEADER_BYTES);
-        client.getInputStream()
-                .skipNBytes((long) ClientCodec.lengthOf(ByteBuffer.wrap(header), ClientCodec.HELLO_BYTES_MAX)
-                        - header.length);
-        node.getOutputStream().write(ClientCodec.encode(new ClientMessage.Hello(1, 1, 1 << 20, "", "proxy")));
     }
 
     private void pass(Socket from, Socket to) {

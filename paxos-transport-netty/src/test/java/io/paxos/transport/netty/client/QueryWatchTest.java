@@ -26,8 +26,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 @Timeout(60)
@@ -115,18 +113,14 @@ class QueryWatchTest {
         assertEquals(List.of("z"), List.copyOf(seen));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void nodeOfVersionOneGetsOnlyLinearizableReads(boolean versionOne) throws Exception {
-        proxy.forcesVersionOne = versionOne;
+    @Test
+    void theNodeGetsTheLevelsOfWatchesAndOfBoundedReads() throws Exception {
         watch();
         node.set(2, "second");
         assertEquals("second", seen.take());
         ReadLevel bounded = ReadLevel.notOlderThan(Duration.ofSeconds(3));
         assertEquals(2, client.query(bounded, QUERY).get().slot());
-        assertEquals(
-                versionOne ? Set.of(ReadLevel.LINEARIZABLE) : Set.of(ReadLevel.LINEARIZABLE, ReadLevel.LOCAL, bounded),
-                Set.copyOf(node.reads));
+        assertEquals(Set.of(ReadLevel.LINEARIZABLE, ReadLevel.LOCAL, bounded), Set.copyOf(node.reads));
     }
 
     private static String failureOf(QueryWatch watch) {

@@ -21,7 +21,6 @@ import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.GroupGuard;
 import io.paxos.transport.netty.Ports;
-import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -250,37 +249,6 @@ class SplitClientTest {
             RemoteReadException refused = failureOf(client.query(ReadLevel.LOCAL, keyed(MOVED)));
             assertTrue(refused.getMessage().contains("no keys with a common hash slot"), refused.getMessage());
             assertFalse(refused.isTransient());
-        }
-    }
-
-    @Test
-    void aClientOfVersionFourIsRefusedOnceASplitHasPausedKeys() throws Exception {
-        var hello = new ClientMessage.Hello(1, 4, 1 << 20, "", "old");
-        var refusal = new ClientMessage.Refusal(
-                ClientMessage.Reason.VERSION,
-                "this cluster splits its groups, which needs protocol version 5, but the client has version 4;"
-                        + " upgrade the client");
-        try (SocketHosts hosts = new SocketHosts(root, 1, 1, 1).start();
-                WireClient polling = new WireClient(hosts.endpoint(1).localAddress(), hello);
-                WireClient watching = new WireClient(hosts.endpoint(1).localAddress(), hello)) {
-            polling.expect(ClientMessage.Welcome.class);
-            watching.expect(ClientMessage.Welcome.class);
-            FoundingId log = hosts.host(1).log(1).reader().logId().join();
-            watching.send(new ClientMessage.Group(1), new ClientMessage.Join(log));
-            watching.expect(ClientMessage.Joined.class);
-            watching.send(new ClientMessage.Subscribe(-1, keyed(MOVED)));
-            watching.expect(ClientMessage.Answers.class);
-
-            Future<Integer> split = pause(hosts, 1);
-
-            assertEquals(refusal, watching.expect(ClientMessage.Refusal.class));
-            polling.send(new ClientMessage.RoutesWanted(0, 0));
-            assertEquals(refusal, polling.expect(ClientMessage.Refusal.class));
-            try (WireClient later = new WireClient(hosts.endpoint(1).localAddress(), hello)) {
-                assertEquals(refusal, later.expect(ClientMessage.Refusal.class));
-            }
-            forks.complete(null);
-            assertEquals(2, split.get());
         }
     }
 

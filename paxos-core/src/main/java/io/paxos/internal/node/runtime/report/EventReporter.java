@@ -16,8 +16,6 @@ import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.PlanMismatch;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.model.NodeId;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +36,6 @@ public final class EventReporter {
     private final TransferRequests transfers;
     private final MembershipReporter membershipReporter;
     private final LeaderReporter leaderReporter;
-    private final Set<NodeId> uncomparedPeers = new TreeSet<>();
     private final LagWarning lagWarning = new LagWarning();
     private final AtomicLong skips = new AtomicLong();
     private long nowMillis;
@@ -233,17 +230,6 @@ public final class EventReporter {
     /** The listener is not called, because an application may end its process there, and the states may be equal. */
     public void onStatesDiffer(StateDifference difference) {
         LOG.warn("{}: {}", node, difference);
-    }
-
-    /** Warns once per peer that the peer reads only frame version 1, so the two nodes cannot compare their state. */
-    public void warnAboutOldFrameVersion(NodeId peer) {
-        if (uncomparedPeers.add(peer)) {
-            LOG.warn(
-                    "{}: the state is not compared with {}, because the transport reports frame version 1 for it."
-                            + " Upgrade that node. A custom transport must override Transport.frameVersion",
-                    node,
-                    peer);
-        }
     }
 
     public void onNotice(Notice notice) {

@@ -18,7 +18,6 @@ import io.paxos.transport.netty.internal.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
 import io.paxos.transport.netty.internal.wire.FramePacker;
 import io.paxos.transport.netty.internal.wire.ReportedRange;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -73,7 +72,7 @@ public final class LogClient implements RemoteReads.Port {
                 settings.answerMillis(),
                 settings.retryMillisMin());
         this.releases = new ReleaseGate(reads);
-        this.watches = new RemoteWatches(links, selector, completer, settings.answerMillis());
+        this.watches = new RemoteWatches(links, selector, completer);
         this.logLinks = new LogLinks(links, settings.answerMillis(), () -> denial);
         this.log = new RemoteLog(logLinks, new LogCompleter(limiter, completer, describeLinks));
     }
@@ -321,22 +320,7 @@ public final class LogClient implements RemoteReads.Port {
 
     @Override
     public void send(int node, ReadRequest read) {
-        if (read.level().timeMicros() > 0 && !links.get(node).supportsCommitTime()) {
-            byte[] text = (links.get(node).node() + " runs a release without commit time; upgrade it")
-                    .getBytes(StandardCharsets.US_ASCII);
-            reads.answered(new ReadAnswer(read.id(), ReadStatus.NO_COMMIT_TIME, 0, -1, text), settings.nowMillis());
-            return;
-        }
-        // Nodes too old for watches also lack ReadLevel.notOlderThan. Send them a linearizable read, which is at least
-        // as fresh.
-        boolean unsupported =
-                read.level().ageMillisMax() > 0 && !links.get(node).supportsWatches();
-        unsentReads
-                .get(node)
-                .add(
-                        unsupported
-                                ? new ReadRequest(read.id(), ReadLevel.LINEARIZABLE, read.timeoutMillis(), read.query())
-                                : read);
+        unsentReads.get(node).add(read);
     }
 
     @Override

@@ -130,7 +130,7 @@ final class LogLinks {
         if (states.get(link).otherLog != null) {
             return false;
         }
-        return links.get(link).isOpen() && links.get(link).supportsLog() && states.get(link).refusal == null;
+        return links.get(link).isOpen() && links.get(link).hasLog() && states.get(link).refusal == null;
     }
 
     /** Returns whether the condition holds for each node that {@link #serves}. */

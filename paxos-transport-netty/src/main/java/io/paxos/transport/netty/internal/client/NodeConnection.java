@@ -52,6 +52,9 @@ import org.slf4j.LoggerFactory;
 public final class NodeConnection extends NodeLink {
     private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
 
+    private static final String VERSION_ADVICE = ". This client has protocol version " + ClientCodec.VERSION_MAX
+            + ". Upgrade older servers to 0.6.0 or later before their clients";
+
     private static final String PORT_HINT =
             "check that this is the port for PaxosClient, and that the TLS settings match";
 
@@ -64,7 +67,6 @@ public final class NodeConnection extends NodeLink {
     private final OutgoingFrames frames = new OutgoingFrames();
 
     private @Nullable Channel channel;
-    private int version;
     private boolean isHost;
     private ClientRight right = ClientRight.ADMIN;
     private boolean isLoginRefused;
@@ -93,13 +95,8 @@ public final class NodeConnection extends NodeLink {
     }
 
     @Override
-    public int version() {
-        return version;
-    }
-
-    @Override
-    boolean supportsLog() {
-        return super.supportsLog() && !isHost;
+    boolean hasLog() {
+        return !isHost;
     }
 
     /** Returns the right of the latest login. A node without users allows everything. */
@@ -310,7 +307,7 @@ public final class NodeConnection extends NodeLink {
                 frames.add(login);
             }
             frames.add(new ClientMessage.Hello(
-                    login == null ? ClientCodec.VERSION_MIN : ClientCodec.VERSION_WITH_LOGIN,
+                    ClientCodec.VERSION_MIN,
                     ClientCodec.VERSION_MAX,
                     settings.frameBytesMax(),
                     settings.cluster(),
@@ -345,7 +342,8 @@ public final class NodeConnection extends NodeLink {
         private void receive(ClientMessage message) {
             if (message instanceof ClientMessage.Refusal refusal) {
                 LOG.debug("{}: refused by {}: {}", settings.name(), address, refusal);
-                onLost("refused, " + refusal.reason() + ": " + refusal.text(), settings.nowMillis());
+                String advice = refusal.reason() == ClientMessage.Reason.VERSION ? VERSION_ADVICE : "";
+                onLost("refused, " + refusal.reason() + ": " + refusal.text() + advice, settings.nowMillis());
                 isLoginRefused = refusal.reason() == ClientMessage.Reason.LOGIN;
             } else if (message instanceof ClientMessage.Time time) {
                 settings.time().observe(time.micros());
@@ -372,10 +370,7 @@ public final class NodeConnection extends NodeLink {
                     return;
                 }
                 state = State.OPEN;
-                version = welcome.version();
-                if (supportsCommitTime()) {
-                    frames.sendTimeOf(settings.time()::micros);
-                }
+                frames.sendTimeOf(settings.time()::micros);
                 isHost = hasGroups;
                 right = grantedRight;
                 isLoginRefused = false;
@@ -443,8 +438,7 @@ public final class NodeConnection extends NodeLink {
                 onLost(
                         state == State.OPEN
                                 ? "the node closed the connection"
-                                : "closed before the welcome; " + PORT_HINT
-                                        + (settings.login() == null ? "" : "; older releases have no logins"),
+                                : "closed before the welcome; " + PORT_HINT,
                         settings.nowMillis());
                 owner.onReadComplete();
             }

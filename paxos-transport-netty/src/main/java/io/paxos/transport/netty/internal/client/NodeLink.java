@@ -4,8 +4,6 @@ package io.paxos.transport.netty.internal.client;
 import io.paxos.internal.node.client.NodeLimits;
 import io.paxos.internal.node.client.RetryBackoff;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.client.PaxosClient;
-import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
 import org.jspecify.annotations.Nullable;
@@ -70,27 +68,9 @@ public abstract class NodeLink {
         return reportedLeader;
     }
 
-    /** Returns the agreed version of the protocol. */
-    public abstract int version();
-
-    /**
-     * Returns whether the node supports {@linkplain PaxosClient#watch watches}. The same protocol version introduced
-     * {@code ReadLevel.notOlderThan}.
-     */
-    boolean supportsWatches() {
-        return version() >= ClientCodec.VERSION_WITH_WATCHES;
-    }
-
-    boolean supportsLog() {
-        return version() >= ClientCodec.VERSION_WITH_LOG;
-    }
-
-    boolean supportsTransactions() {
-        return version() >= ClientCodec.VERSION_WITH_TRANSACTIONS;
-    }
-
-    boolean supportsCommitTime() {
-        return version() >= ClientCodec.VERSION_WITH_COMMIT_TIME;
+    /** Returns whether the link leads to a log. A connection to a host has only the logs of its groups. */
+    boolean hasLog() {
+        return true;
     }
 
     /** Returns whether the node is a new replica of a group. It may lag, so only the log's reader uses it. */

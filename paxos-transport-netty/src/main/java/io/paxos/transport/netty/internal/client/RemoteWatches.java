@@ -2,7 +2,6 @@
 package io.paxos.transport.netty.internal.client;
 
 import io.paxos.PaxosException;
-import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.model.HashSlotRange;
 import io.paxos.transport.netty.client.PaxosClient;
@@ -10,7 +9,6 @@ import io.paxos.transport.netty.client.RemoteReadException;
 import io.paxos.transport.netty.internal.client.route.FollowedKey;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
-import io.paxos.transport.netty.internal.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.internal.wire.FramePacker;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,13 +20,12 @@ import java.util.Map;
  * best, because it learns of changes first. A node that knows no leader is never the source, because it may be cut off
  * from the others.
  *
- * <p>If the source's protocol version has no watches, this class polls with linearizable reads. The request ids of
- * subscriptions and polls are negative, which distinguishes their answers from those of {@link RemoteReads}. Runs on
- * the event loop.
+ * <p>The request ids of subscriptions are negative, which distinguishes their answers from those of
+ * {@link RemoteReads}. Runs on the event loop.
  */
 final class RemoteWatches {
 
-    /** The time between polls, and before a failed subscription is repeated. */
+    /** The time before a failed subscription is repeated. */
     private static final int PAUSE_MILLIS = 200;
 
     private static final int NONE = NodeSelector.NONE;
@@ -36,7 +33,7 @@ final class RemoteWatches {
     private static final class WatchState {
         private final RemoteWatch watch;
 
-        /** The id of the open subscription or poll, or 0. */
+        /** The id of the open subscription, or 0. */
         private long id;
 
         /** The slot (log index) of the last accepted answer, or 0. */
@@ -52,18 +49,16 @@ final class RemoteWatches {
     private final List<? extends NodeLink> links;
     private final NodeSelector selector;
     private final FutureCompleter completer;
-    private final int answerMillis;
     private final Map<RemoteWatch, WatchState> stateByWatch = new LinkedHashMap<>();
     private final Map<Long, WatchState> stateByRequestId = new HashMap<>();
     private int source = NONE;
     private boolean sourceFailed;
     private long lastId;
 
-    RemoteWatches(List<? extends NodeLink> links, NodeSelector selector, FutureCompleter completer, int answerMillis) {
+    RemoteWatches(List<? extends NodeLink> links, NodeSelector selector, FutureCompleter completer) {
         this.links = links;
         this.selector = selector;
         this.completer = completer;
-        this.answerMillis = answerMillis;
     }
 
     static boolean isForWatch(ReadAnswer answer) {
@@ -110,16 +105,14 @@ final class RemoteWatches {
     }
 
     private void withdraw(WatchState state) {
-        if (stateByRequestId.remove(state.id) != null
-                && links.get(source).isOpen()
-                && links.get(source).supportsWatches()) {
+        if (stateByRequestId.remove(state.id) != null && links.get(source).isOpen()) {
             links.get(source).send(new ClientMessage.Unsubscribe(state.id));
         }
         state.id = 0;
         state.watch.setConnected(false);
     }
 
-    /** Chooses the source, and sends the subscriptions and polls that are due. */
+    /** Chooses the source, and sends the subscriptions that are due. */
     void flush(long nowMillis) {
         if (stateByWatch.isEmpty()) {
             return;
@@ -173,12 +166,7 @@ final class RemoteWatches {
         }
         state.id = --lastId;
         stateByRequestId.put(state.id, state);
-        if (link.supportsWatches()) {
-            link.send(new ClientMessage.Subscribe(state.id, query));
-        } else {
-            ReadRequest poll = new ReadRequest(state.id, ReadLevel.LINEARIZABLE, answerMillis, query);
-            link.send(new ClientMessage.Reads(List.of(poll)));
-        }
+        link.send(new ClientMessage.Subscribe(state.id, query));
     }
 
     void onAnswer(ReadAnswer answer, long nowMillis) {
@@ -201,11 +189,6 @@ final class RemoteWatches {
             state.watch.setConnected(true);
             if (state.watch.offer(PendingRead.resultOf(answer))) {
                 completer.add(state.watch::deliver);
-            }
-            if (!links.get(source).supportsWatches()) {
-                stateByRequestId.remove(state.id);
-                state.id = 0;
-                state.notBeforeMillis = nowMillis + PAUSE_MILLIS;
             }
         }
     }

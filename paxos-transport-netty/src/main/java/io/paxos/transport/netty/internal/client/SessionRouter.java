@@ -4,7 +4,6 @@ package io.paxos.transport.netty.internal.client;
 import io.paxos.internal.base.admission.RefusalCause;
 import io.paxos.internal.base.admission.RefusalTexts;
 import io.paxos.internal.model.Command;
-import io.paxos.internal.node.client.ClientRefusals;
 import io.paxos.internal.node.client.ClientSession;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.client.RetryBackoff;
@@ -48,9 +47,6 @@ final class SessionRouter implements ClientSession.Port {
 
     private int denyingLink = NONE;
 
-    /** During a {@link #flush}, the sequence number of the first transaction that the home is too old for, or 0. */
-    private long unsupportedSequence;
-
     /** Creates the session. The caller keeps the connections and the selector up to date. */
     SessionRouter(
             ClientSettings settings,
@@ -93,13 +89,6 @@ final class SessionRouter implements ClientSession.Port {
         }
         session.flush(nowMillis);
         packCommands();
-        if (unsupportedSequence > 0) {
-            long sequence = unsupportedSequence;
-            unsupportedSequence = 0;
-            String text = ClientRefusals.transactionsUnavailable(
-                    links.get(home).node() + " runs an older release; upgrade all hosts");
-            session.onRejected(session.id(), sequence, true, text, nowMillis);
-        }
     }
 
     private void packCommands() {
@@ -181,14 +170,7 @@ final class SessionRouter implements ClientSession.Port {
 
     @Override
     public void send(Command command) {
-        if (unsupportedSequence > 0) {
-            return;
-        }
-        if (command.kind() == Command.Kind.TRANSACTION && !links.get(home).supportsTransactions()) {
-            unsupportedSequence = command.sequence(); // The home would close the connection at each attempt.
-        } else {
-            unsentCommands.add(command);
-        }
+        unsentCommands.add(command);
     }
 
     @Override

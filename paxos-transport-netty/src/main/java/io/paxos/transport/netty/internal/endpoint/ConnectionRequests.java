@@ -6,7 +6,7 @@ import io.paxos.transport.netty.internal.wire.ClientMessage;
 /** The requests of one connection, to a node or to the groups of a host. Runs on the event loop. */
 interface ConnectionRequests {
     /** Called once, before the first request. */
-    void onWelcome();
+    default void onWelcome() {}
 
     void serve(ClientMessage message);
 
@@ -18,16 +18,6 @@ interface ConnectionRequests {
 
     /** Continues the deferred reads, watches and fetches, if the client can receive their answers. */
     void resume();
-
-    /** Returns whether the client's protocol version is too old, for splits or for transactions. */
-    default boolean isOutdated() {
-        return false;
-    }
-
-    /** Returns whether the cluster may decline commands, which the client's protocol version cannot express. */
-    default boolean lacksTransactions() {
-        return false;
-    }
 
     /** Called before the endpoint sends the client away. */
     default void beforeClosing() {}

@@ -246,13 +246,11 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             return;
         }
         handshake.end(channel());
-        if (mustRedirect()) {
+        if (endpoint.gateway.isRemoved()) {
             redirect();
         } else if (endpoint.hasGroups() && endpoint.gateway.founding().isNone()) {
             // Without the id, the client could mix the routes of two clusters.
             refuse(Reason.CLOSING, endpoint.gateway.node() + " has not founded or joined its cluster yet");
-        } else if (requests.isOutdated()) {
-            refuseAsOutdated();
         } else if (!endpoint.admit(this)) {
             String text = "the node has reached connectionsMax, which is " + endpoint.limits.connectionsMax();
             refuseClient(new ClientMessage.Refusal(Reason.TOO_MANY_CONNECTIONS, text));
@@ -262,31 +260,22 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             clientFrameBytesMax = Math.max(hello.frameBytesMax(), ClientCodec.HELLO_BYTES_MAX);
             LOG.debug("{}: client '{}' is connected from {}", endpoint.name(), clientName, remote);
             FoundingId founding = endpoint.gateway.founding();
-            if (version >= ClientCodec.VERSION_WITH_FOUNDING && !founding.isNone()) {
+            if (!founding.isNone()) {
                 frames.add(new ClientMessage.Founded(founding));
             }
-            if (version >= ClientCodec.VERSION_WITH_LOGIN && endpoint.guard != null) {
+            if (endpoint.guard != null) {
                 frames.add(new ClientMessage.LoggedIn(login.right()));
             }
             frames.add(endpoint.newWelcome(version));
             frames.flush(channel());
-            if (version >= ClientCodec.VERSION_WITH_COMMIT_TIME) {
-                frames.sendTimeOf(endpoint.gateway::presentMicros);
-            }
+            frames.sendTimeOf(endpoint.gateway::presentMicros);
             if (!channel().config().isAutoRead()) {
                 updateAutoRead();
             }
         }
     }
 
-    /**
-     * Returns whether to send the client to the leader, because this node was removed from the cluster. Clients of
-     * older protocol versions stay connected, because they cannot learn the leader's address from a redirect.
-     */
-    private boolean mustRedirect() {
-        return version >= ClientCodec.VERSION_WITH_WATCHES && endpoint.gateway.isRemoved();
-    }
-
+    /** Sends the client to the leader, because this node was removed from the cluster. */
     private void redirect() {
         frames.add(
                 0,
@@ -300,20 +289,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             return;
         }
         warn(RateLimitedLog.Kind.REFUSED, "refused client '" + clientName + "' from " + remote + ": " + refusal.text());
-        boolean isUnknownToClient = refusal.reason() == Reason.LOGIN && version < ClientCodec.VERSION_WITH_LOGIN;
-        refuse(isUnknownToClient ? Reason.VERSION : refusal.reason(), refusal.text());
-    }
-
-    /** Closes the connection of a client that expects neither splits nor declined commands. */
-    void refuseAsOutdated() {
-        refuseAsOutdated(requests.lacksTransactions());
-    }
-
-    private void refuseAsOutdated(boolean lacksTransactions) {
-        String text = "this cluster " + (lacksTransactions ? "runs transactions or messages" : "splits its groups")
-                + ", which needs protocol version " + ClientCodec.VERSION_WITH_SPLITS
-                + ", but the client has version " + version + "; upgrade the client";
-        refuseClient(new ClientMessage.Refusal(Reason.VERSION, text));
+        refuse(refusal.reason(), refusal.text());
     }
 
     /** Lets the guard check the client again. Any thread may call this. */
@@ -331,11 +307,6 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     MemoryAccount memory() {
         return memory;
-    }
-
-    /** Returns the protocol version of this connection. */
-    int version() {
-        return version;
     }
 
     int clientFrameBytesMax() {
@@ -467,7 +438,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private void sendUpdates() {
         try {
             ResponsePacker answers =
-                    new ResponsePacker(frames, version, clientFrameBytesMax, endpoint.gateway.agreedTimeMillis());
+                    new ResponsePacker(frames, clientFrameBytesMax, endpoint.gateway.agreedTimeMillis());
             boolean hasResults = updates.drain(update -> {
                 if (state == State.SERVING) {
                     requests.pack(update, answers);
@@ -477,17 +448,13 @@ public final class EndpointConnection extends ByteToMessageDecoder {
                 answers.finish();
                 flushAnswers(hasResults);
             }
-            // A replica can apply a split, or decline a command, before the host's layout shows the cause.
-            if (answers.hasOmittedSplit() || answers.hasOmittedDecline()) {
-                refuseAsOutdated(answers.hasOmittedDecline());
-            }
         } finally {
             updates.releaseDrained();
         }
     }
 
     private void flushAnswers(boolean hasResults) {
-        if (mustRedirect()) {
+        if (endpoint.gateway.isRemoved()) {
             requests.beforeClosing();
             redirect();
             return;

@@ -197,9 +197,7 @@ final class EndpointFetches {
             send(fetch, ServedLog.answerOf(fetch.id, thrown));
         } else if (isLast || !page.entries().isEmpty()) {
             applied.onPage(page);
-            boolean readsEvents = node.connection.version() >= ClientCodec.VERSION_WITH_EVENTS;
-            LogPage readable = readsEvents ? page : LogFields.withoutEvents(page);
-            send(fetch, LogFields.cut(fetch.id, readable, node.connection.clientFrameBytesMax()));
+            send(fetch, LogFields.cut(fetch.id, page, node.connection.clientFrameBytesMax()));
         } else {
             applied.onPage(page);
             fetch.from = page.next();

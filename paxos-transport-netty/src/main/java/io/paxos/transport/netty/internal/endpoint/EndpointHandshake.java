@@ -75,11 +75,13 @@ final class EndpointHandshake {
             return new ClientMessage.Refusal(
                     Reason.OTHER_CLUSTER, "this is cluster " + cluster + ", not " + hello.cluster());
         }
-        if (endpoint.hasGroups() && version < ClientCodec.VERSION_WITH_GROUPS) {
+        if (version < ClientCodec.VERSION_MIN) {
             return new ClientMessage.Refusal(
-                    Reason.VERSION, "this cluster has groups; upgrade the client, and call forKey or group");
+                    Reason.VERSION,
+                    "the client has protocol version " + version + ", but this node needs " + ClientCodec.VERSION_MIN
+                            + "; upgrade the client to 0.6.0 or later");
         }
-        if (version < Math.max(hello.versionMin(), ClientCodec.VERSION_MIN)) {
+        if (version < hello.versionMin()) {
             return new ClientMessage.Refusal(
                     Reason.VERSION,
                     "this node supports protocol versions " + ClientCodec.VERSION_MIN + " to "

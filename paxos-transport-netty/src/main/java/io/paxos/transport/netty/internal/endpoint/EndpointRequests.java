@@ -6,7 +6,6 @@ import io.paxos.ReadRefusal;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.MemoryAccount;
-import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessageKind;
 import java.util.ArrayList;
@@ -30,10 +29,8 @@ final class EndpointRequests implements ConnectionRequests {
     private final EndpointReads reads;
     private final EndpointLog log;
     private final EndpointOutcomes outcomes;
+    private final EndpointWatches watches;
     private @Nullable Future<?> retryTimer;
-
-    /** Null unless the protocol version has watches. */
-    private @Nullable EndpointWatches watches;
 
     EndpointRequests(NodeChannel node) {
         this.node = node;
@@ -45,13 +42,7 @@ final class EndpointRequests implements ConnectionRequests {
         this.reads = new EndpointReads(node.gateway(), connection.memory(), node::enqueue);
         this.log = new EndpointLog(node);
         this.outcomes = new EndpointOutcomes(node, endpoint.limits.readsMax());
-    }
-
-    @Override
-    public void onWelcome() {
-        if (connection.version() >= ClientCodec.VERSION_WITH_WATCHES) {
-            watches = new EndpointWatches(node);
-        }
+        this.watches = new EndpointWatches(node);
     }
 
     @Override
@@ -62,9 +53,7 @@ final class EndpointRequests implements ConnectionRequests {
         reads.clear();
         log.clear();
         outcomes.clear();
-        if (watches != null) {
-            watches.clear();
-        }
+        watches.clear();
     }
 
     // ---- requests ---------------------------------------------------------------------------------------------------
@@ -84,22 +73,20 @@ final class EndpointRequests implements ConnectionRequests {
             refuseIfViolation(sessions.attach(attach.session(), attach.boot()));
         } else if (message instanceof ClientMessage.Detach detach) {
             sessions.detach(detach.session());
-        } else if (message instanceof ClientMessage.Subscribe subscribe && watches != null) {
+        } else if (message instanceof ClientMessage.Subscribe subscribe) {
             watches.add(subscribe.id(), subscribe.query());
-        } else if (message instanceof ClientMessage.Unsubscribe unsubscribe && watches != null) {
+        } else if (message instanceof ClientMessage.Unsubscribe unsubscribe) {
             watches.remove(unsubscribe.id());
-        } else if (message instanceof ClientMessage.Fetch fetch && hasLogMessages()) {
+        } else if (message instanceof ClientMessage.Fetch fetch) {
             log.fetch(fetch);
-        } else if (message instanceof ClientMessage.Locate locate && hasLogMessages()) {
+        } else if (message instanceof ClientMessage.Locate locate) {
             log.locate(locate);
-        } else if (message instanceof ClientMessage.Hold hold && hasLogMessages()) {
+        } else if (message instanceof ClientMessage.Hold hold) {
             log.hold(hold);
-        } else if (message instanceof ClientMessage.Await await
-                && connection.version() >= ClientCodec.VERSION_WITH_TRANSACTIONS) {
+        } else if (message instanceof ClientMessage.Await await) {
             outcomes.add(await);
         } else {
-            connection.onViolation("a message that clients of version " + connection.version() + " do not send: "
-                    + ClientMessageKind.of(message));
+            connection.onViolation("a message that clients do not send: " + ClientMessageKind.of(message));
         }
     }
 
@@ -123,10 +110,6 @@ final class EndpointRequests implements ConnectionRequests {
         for (ClientMessage.ReadRequest read : requests.subList(free, requests.size())) {
             node.enqueue(EndpointReads.refusal(read.id(), ReadRefusal.OVERLOADED, "too many reads wait for the group"));
         }
-    }
-
-    private boolean hasLogMessages() {
-        return connection.version() >= ClientCodec.VERSION_WITH_LOG;
     }
 
     private void refuseIfViolation(@Nullable String violation) {
@@ -183,7 +166,7 @@ final class EndpointRequests implements ConnectionRequests {
     }
 
     private void resumeWatches() {
-        if (node.isServing() && watches != null) {
+        if (node.isServing()) {
             watches.resume();
         }
     }
@@ -204,7 +187,7 @@ final class EndpointRequests implements ConnectionRequests {
         if (update instanceof EndpointReads.GroupResult group) {
             reads.onGroupResult(group);
             group.answers().forEach(answers::read);
-        } else if (update instanceof EndpointWatches.Evaluated evaluated && watches != null) {
+        } else if (update instanceof EndpointWatches.Evaluated evaluated) {
             watches.onEvaluated(evaluated, answers);
         } else if (update instanceof EndpointOutcomes.Finished finished) {
             outcomes.onFinished(finished, answers);
@@ -239,11 +222,7 @@ final class EndpointRequests implements ConnectionRequests {
 
     @Override
     public boolean isBusy() {
-        return intake.isRefused()
-                || reads.isBusy()
-                || log.isBusy()
-                || !outcomes.isEmpty()
-                || (watches != null && watches.isBusy());
+        return intake.isRefused() || reads.isBusy() || log.isBusy() || !outcomes.isEmpty() || watches.isBusy();
     }
 
     @Override
@@ -253,14 +232,11 @@ final class EndpointRequests implements ConnectionRequests {
 
     @Override
     public long keptBytes() {
-        return watches == null ? 0 : watches.heldBytes();
+        return watches.heldBytes();
     }
 
     /** Returns whether there is a read, a watch, a fetch or an await. Only {@link #serve} can add one. */
     boolean isReading() {
-        return reads.unansweredCount() > 0
-                || log.hasFetched()
-                || !outcomes.isEmpty()
-                || (watches != null && !watches.isEmpty());
+        return reads.unansweredCount() > 0 || log.hasFetched() || !outcomes.isEmpty() || !watches.isEmpty();
     }
 }

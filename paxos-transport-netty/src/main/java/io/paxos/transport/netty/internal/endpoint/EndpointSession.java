@@ -86,12 +86,6 @@ final class EndpointSession implements SessionReceiver {
     /** The sequence number of the session's next command to apply, according to the reports sent to the client. */
     private long nextSequenceToApply;
 
-    /**
-     * A rejection that is held back until all earlier commands have their results. Only clients of protocol version 1
-     * need this.
-     */
-    private ClientMessage.@Nullable Rejected deferredRejection;
-
     EndpointSession(SessionId id, SessionId idInLog, NodeChannel node, HashSlotRange owned) {
         this.owned = owned;
         this.idInLog = idInLog;
@@ -240,29 +234,6 @@ final class EndpointSession implements SessionReceiver {
 
     void advanceNextSequence(long sequence) {
         nextSequenceToApply = Math.max(nextSequenceToApply, sequence);
-    }
-
-    void deferRejection(ClientMessage.Rejected rejection) {
-        deferredRejection = rejection;
-    }
-
-    /**
-     * Reports a deferred rejection as an expired session, because protocol version 1 has no message for rejections. The
-     * client then reports all of its unanswered commands as refused. Commands before the rejected one can still take
-     * effect, so this method reports nothing until they have their results.
-     */
-    void reportDeferredRejection(ResponsePacker answers) {
-        ClientMessage.Rejected rejection = deferredRejection;
-        if (rejection == null || nextSequenceToApply < rejection.sequence()) {
-            return;
-        }
-        deferredRejection = null;
-        if (!rejection.neverForwarded()) {
-            answers.attached(
-                    id, nextSequenceToApply, List.of()); // makes the client report "unknown" instead of "refused"
-        }
-        answers.results(
-                id, List.of(new SessionResult(rejection.sequence(), SessionResult.Status.EXPIRED, null, new byte[0])));
     }
 
     /** Stops counting the commands up to this sequence. */

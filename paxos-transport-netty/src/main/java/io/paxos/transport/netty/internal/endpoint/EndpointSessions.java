@@ -10,9 +10,6 @@ import io.paxos.internal.session.SessionResult;
 import io.paxos.internal.session.SessionUser;
 import io.paxos.model.SessionId;
 import io.paxos.transport.netty.ClientRight;
-import io.paxos.transport.netty.internal.connect.FailureText;
-import io.paxos.transport.netty.internal.guard.RateLimitedLog;
-import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ReportedRange;
 import java.util.ArrayList;
@@ -268,11 +265,8 @@ final class EndpointSessions {
 
     private boolean isAllowedFromClient(Command command) {
         return switch (command.kind()) {
-            case COMMAND, SESSION_OPEN, SESSION_CLOSE ->
+            case COMMAND, SESSION_OPEN, SESSION_CLOSE, TRANSACTION ->
                 command.payload().length <= node.gateway().commandBytesMax();
-            case TRANSACTION ->
-                node.connection.version() >= ClientCodec.VERSION_WITH_TRANSACTIONS
-                        && command.payload().length <= node.gateway().commandBytesMax();
             case NO_OP,
                     MEMBERSHIP,
                     TICK,
@@ -322,18 +316,8 @@ final class EndpointSessions {
             answers.message(new ClientMessage.Ended(session.id, ended.why()));
         } else if (update instanceof EndpointSession.Update.Rejected rejected) {
             session.releaseAll(load);
-            if (node.connection.version() >= ClientCodec.VERSION_WITH_REJECTED) {
-                answers.message(rejected.message());
-            } else {
-                endpoint.warnings.warn(
-                        RateLimitedLog.Kind.REFUSED,
-                        endpoint.name() + ": ended session " + session.id
-                                + " of an old client, which sees SESSION_EXPIRED: "
-                                + FailureText.printable(rejected.message().text()));
-                session.deferRejection(rejected.message());
-            }
+            answers.message(rejected.message());
         }
-        session.reportDeferredRejection(answers);
         if (session.hasWithheld() && mayForward(session)) {
             session.requestWithheld(answers);
         }

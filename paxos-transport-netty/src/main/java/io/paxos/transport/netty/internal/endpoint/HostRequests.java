@@ -86,21 +86,9 @@ final class HostRequests implements ConnectionRequests {
     }
 
     @Override
-    public boolean isOutdated() {
-        return routes.isOutdated();
-    }
-
-    @Override
-    public boolean lacksTransactions() {
-        return routes.lacksTransactions();
-    }
-
-    @Override
     public void serve(ClientMessage message) {
         JoinedGroup group = current;
-        if (isOutdated()) {
-            connection.refuseAsOutdated();
-        } else if (message instanceof Group next) {
+        if (message instanceof Group next) {
             currentNumber = next.number();
             current = groups.get(currentNumber);
         } else if (message instanceof RoutesWanted wanted) {
@@ -142,7 +130,6 @@ final class HostRequests implements ConnectionRequests {
                 return;
             }
             group = new JoinedGroup(new NodeChannel(connection, number, replica, transactions), founding);
-            group.requests.onWelcome();
             groups.put(number, group);
             current = groups.get(currentNumber);
         }

@@ -4,7 +4,6 @@ package io.paxos.transport.netty.internal.endpoint;
 import io.paxos.ReadRefusal;
 import io.paxos.internal.session.SessionResult;
 import io.paxos.model.SessionId;
-import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientFields;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
@@ -24,18 +23,12 @@ final class ResponsePacker {
     private final OutgoingFrames frames;
     private final int frameBytesMax;
     private final int bodyBytesMax;
-    private final boolean knowsSplits;
-    private final boolean knowsDeclines;
     private int group;
     private long agreedTimeMillis;
     private List<ReadAnswer> reads = new ArrayList<>();
     private long readBytes;
-    private boolean hasOmittedSplit;
-    private boolean hasOmittedDecline;
 
-    ResponsePacker(OutgoingFrames frames, int version, int frameBytesMax, long agreedTimeMillis) {
-        this.knowsSplits = version >= ClientCodec.VERSION_WITH_SPLITS;
-        this.knowsDeclines = version >= ClientCodec.VERSION_WITH_TRANSACTIONS;
+    ResponsePacker(OutgoingFrames frames, int frameBytesMax, long agreedTimeMillis) {
         this.frames = frames;
         this.frameBytesMax = frameBytesMax;
         this.bodyBytesMax = FramePacker.bodyBytesMax(frameBytesMax);
@@ -52,27 +45,15 @@ final class ResponsePacker {
     }
 
     void message(ClientMessage message) {
-        if (!hasOmittedDecline) {
-            frames.add(group, message);
-        }
+        frames.add(group, message);
     }
 
     void results(SessionId session, List<SessionResult> results) {
         List<SessionResult> fitting = new ArrayList<>(results.size());
-        boolean omitsDecline = false;
         for (SessionResult result : results) {
-            if (!knowsDeclines && result.status() == SessionResult.Status.DECLINED) {
-                omitsDecline = true;
-                break;
-            }
-            if (knowsSplits || result.status() != SessionResult.Status.KEY_MOVED) {
-                fitting.add(replaceIfTooLarge(result));
-            } else {
-                hasOmittedSplit = true;
-            }
+            fitting.add(replaceIfTooLarge(result));
         }
         FramePacker.packResults(session, fitting, frameBytesMax, this::message);
-        hasOmittedDecline |= omitsDecline;
     }
 
     private SessionResult replaceIfTooLarge(SessionResult result) {
@@ -93,10 +74,6 @@ final class ResponsePacker {
     }
 
     void read(ReadAnswer answer) {
-        if (!knowsSplits && answer.status().isOfSplit()) {
-            hasOmittedSplit = true;
-            return;
-        }
         ReadAnswer fitting = replaceIfTooLarge(answer);
         long length = ClientFields.ANSWER_OVERHEAD_BYTES + (long) fitting.bytes().length;
         if (readBytes + length > bodyBytesMax) {
@@ -104,19 +81,6 @@ final class ResponsePacker {
         }
         reads.add(fitting);
         readBytes += length;
-    }
-
-    /** Returns whether a split has caused a refusal that the client's protocol version cannot express. */
-    boolean hasOmittedSplit() {
-        return hasOmittedSplit;
-    }
-
-    /**
-     * Returns whether a command of an older client was declined. The packer then drops all messages, and the connection
-     * must close. From a later {@code Attached}, the client would conclude that the command took effect.
-     */
-    boolean hasOmittedDecline() {
-        return hasOmittedDecline;
     }
 
     boolean fits(ReadAnswer answer) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.transport.netty.internal.wire.ClientCodec;
-import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.RoutesWanted;
 
 /**
@@ -60,21 +58,7 @@ final class RouteRequests {
         send(0);
     }
 
-    /** An outdated client gets no routes, and is refused at its next request. */
     private void send(long confirmation) {
-        ClientMessage.Routes routes = host.routes(clientRevision, confirmation);
-        if (!isOutdated()) {
-            connection.send(routes);
-        }
-    }
-
-    /** See {@link ConnectionRequests#isOutdated}. */
-    boolean isOutdated() {
-        return (connection.version() < ClientCodec.VERSION_WITH_SPLITS && host.hasSplit()) || lacksTransactions();
-    }
-
-    /** See {@link ConnectionRequests#lacksTransactions}. */
-    boolean lacksTransactions() {
-        return connection.version() < ClientCodec.VERSION_WITH_TRANSACTIONS && host.hasTransactions();
+        connection.send(host.routes(clientRevision, confirmation));
     }
 }

@@ -188,10 +188,6 @@ final class ServedHost {
         return 0;
     }
 
-    boolean hasSplit() {
-        return host.layout().hasSplit();
-    }
-
     boolean hasTransactions() {
         return host.hasTransactions();
     }

@@ -37,21 +37,13 @@ public sealed interface ControlFrame {
     record Receipt() implements ControlFrame {}
 
     /** Requests a receipt on an idle connection. */
-    record Probe() implements ControlFrame {
-        /** The lowest frame version that a peer must support to understand probes. */
-        static final int FRAME_VERSION_MIN = 2;
-    }
+    record Probe() implements ControlFrame {}
 
     /** Requests an immediate {@link Pong}, to measure the round trip. */
-    record Ping() implements ControlFrame {
-        /** The lowest frame version that a peer must support to understand pings. */
-        static final int FRAME_VERSION_MIN = 5;
-    }
+    record Ping() implements ControlFrame {}
 
     /** Reports that the sender has dropped a frame of this size, because it exceeds the connection's limit. */
     record TooLarge(int bytes) implements ControlFrame {
-        /** The lowest frame version that a peer must support to understand this notice. */
-        static final int FRAME_VERSION_MIN = 7;
 
         public TooLarge {
             AllowedRange.require("dropped frame", bytes, 1, Integer.MAX_VALUE);
@@ -61,8 +53,7 @@ public sealed interface ControlFrame {
     /**
      * The answer to a {@link Ping}.
      *
-     * @param stalledMillis by how much a {@linkplain LoopStalls stall} of the sender can have delayed this pong.
-     *     Releases before 0.6.0 report 0
+     * @param stalledMillis by how much a {@linkplain LoopStalls stall} of the sender can have delayed this pong
      */
     record Pong(int stalledMillis) implements ControlFrame {
         public Pong {

@@ -18,7 +18,7 @@ import io.paxos.transport.Introduction;
  *     second process on a copy of the directory
  * @param other the node expected at the other end
  * @param group 0 for a node with one log, and {@link #ALL_GROUPS} for a host
- * @param wireVersionMin lowest frame version that this end reads
+ * @param wireVersionMin the other end must read the frames up to this version
  * @param wireVersionMax highest frame version that this end reads
  * @param frameBytesMax maximum frame size that this end accepts
  * @param announcement the sender's address, and whether it is a member
@@ -55,7 +55,7 @@ public record HandshakeInfo(
                 run,
                 other,
                 0,
-                FrameFormat.VERSION,
+                FrameFormat.PEER_VERSION_MIN,
                 FrameFormat.VERSION_MAX,
                 frameBytesMax,
                 Announcement.NONE);

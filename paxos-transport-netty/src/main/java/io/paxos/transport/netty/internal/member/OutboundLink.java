@@ -82,7 +82,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     private final OversizedFrames oversized = new OversizedFrames();
 
     private volatile @Nullable OpenConnection open;
-    private volatile int frameVersion = FrameFormat.VERSION;
+    private volatile int frameVersion = FrameFormat.PEER_VERSION_MIN;
 
     /** The {@linkplain ControlFrame.Hello hello} from the peer's inbound connection. Null while none is open. */
     private volatile @Nullable HandshakeInfo inbound;
@@ -106,7 +106,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     private @Nullable CongestionDetector lastDetector;
     private long lastRun;
 
-    /** 0 unless the open connection joins two hosts that read bundles. Belongs to the event loop. */
+    /** 0 unless the open connection joins two hosts. Belongs to the event loop. */
     private int bundleBytesMax;
 
     OutboundLink(TransportContext local, NodeId peer, EventLoop loop, Executor resolver) {
@@ -149,8 +149,7 @@ public final class OutboundLink implements PeerConnector.Listener {
                     "dropped a frame of " + bytes + " bytes for " + peer + ", because the connection's limit is "
                             + connection.frameBytesMax()
                             + "; set frameBytesMax to at least " + bytes + " on both nodes");
-            if (oversized.onDropped(bytes, System.nanoTime())
-                    && connection.frameVersion() >= ControlFrame.TooLarge.FRAME_VERSION_MIN) {
+            if (oversized.onDropped(bytes, System.nanoTime())) {
                 sendNotice(connection, bytes);
             }
             return false;
@@ -211,7 +210,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     /**
      * Returns the frame version to use with the peer. After the peer restarts with another release, the inbound and
      * outbound connections can briefly have different versions. The lower version then applies. If neither connection
-     * is open, returns the last negotiated version, which is initially 1.
+     * is open, returns the last negotiated version, which is initially the lowest that a peer may have.
      */
     public int frameVersion() {
         HandshakeInfo hello = inbound;
@@ -293,8 +292,7 @@ public final class OutboundLink implements PeerConnector.Listener {
         }
         connection.watchdog().onWrite();
         Channel channel = connection.channel();
-        if (connection.frameVersion() >= ControlFrame.Ping.FRAME_VERSION_MIN
-                && connection.congestion().startPingIfDue(System.nanoTime())) {
+        if (connection.congestion().startPingIfDue(System.nanoTime())) {
             channel.write(Unpooled.wrappedBuffer(PING));
         }
         List<Outgoing> sendable = takeSendable(frames);
@@ -446,7 +444,7 @@ public final class OutboundLink implements PeerConnector.Listener {
         int frameBytesMax = Math.min(local.greeting().frameBytesMax(), answer.frameBytesMax());
         oversized.onConnected(frameBytesMax);
         ends.onOutboundOpened(answer, channel.remoteAddress());
-        PeerWatchdog watchdog = new PeerWatchdog(local, peer, channel, version);
+        PeerWatchdog watchdog = new PeerWatchdog(local, peer, channel);
         watchdog.start();
         sizer = new SendBufferSizer(
                 local.limits().sendBufferBytes(),
@@ -455,7 +453,7 @@ public final class OutboundLink implements PeerConnector.Listener {
                 System.nanoTime(),
                 bytes -> resizeSendBuffer(channel, bytes));
         frameVersion = version;
-        boolean hasBundles = version >= FrameFormat.HOST_VERSION && answer.group() == HandshakeInfo.ALL_GROUPS;
+        boolean hasBundles = answer.group() == HandshakeInfo.ALL_GROUPS;
         bundleBytesMax = hasBundles ? Math.min(FrameBundles.BYTES_MAX, frameBytesMax) : 0;
         CongestionDetector congestion = detectorFor(answer, Duration.ofNanos(roundTripNanos));
         open = new OpenConnection(channel, frameBytesMax, version, ChannelSecurity.of(channel), watchdog, congestion);

@@ -220,8 +220,13 @@ public final class PeerRegistry {
                     "group " + theirs.group() + " of " + theirs.self() + " is not group " + ownGreeting.group() + " of "
                             + ownGreeting.self());
         }
-        if (theirs.wireVersionMin() > ownGreeting.wireVersionMax()
-                || theirs.wireVersionMax() < ownGreeting.wireVersionMin()) {
+        if (theirs.wireVersionMax() < ownGreeting.wireVersionMin()) {
+            return new Refusal(
+                    Reason.WIRE_VERSION,
+                    theirs.self() + " runs a version before 0.6.0, which cannot work with " + ownGreeting.self()
+                            + ". Upgrade all nodes to 0.6.0 first, or stop all nodes for the upgrade");
+        }
+        if (theirs.wireVersionMin() > ownGreeting.wireVersionMax()) {
             return new Refusal(
                     Reason.WIRE_VERSION,
                     theirs.self() + " reads frames of versions " + theirs.wireVersionMin() + ".."

@@ -30,16 +30,14 @@ final class PeerWatchdog {
     private final TransportContext local;
     private final NodeId peer;
     private final Channel channel;
-    private final boolean peerReadsProbes;
     private boolean wroteSinceCheck;
     private boolean awaitingReceipt;
     private long unconfirmedSinceNanos;
 
-    PeerWatchdog(TransportContext local, NodeId peer, Channel channel, int frameVersion) {
+    PeerWatchdog(TransportContext local, NodeId peer, Channel channel) {
         this.local = local;
         this.peer = peer;
         this.channel = channel;
-        this.peerReadsProbes = frameVersion >= ControlFrame.Probe.FRAME_VERSION_MIN;
     }
 
     /** Checks the connection periodically until it closes. */
@@ -67,7 +65,7 @@ final class PeerWatchdog {
         if (awaitingReceipt && silentMillis >= local.limits().deadPeerMillis()) {
             LOG.info("{}: {} confirmed nothing for {} ms; reconnecting", local.nodeName(), peer, silentMillis);
             channel.close();
-        } else if (peerReadsProbes && !wroteSinceCheck) {
+        } else if (!wroteSinceCheck) {
             onWrite();
             if (channel.isWritable()) {
                 channel.writeAndFlush(Unpooled.wrappedBuffer(PROBE));

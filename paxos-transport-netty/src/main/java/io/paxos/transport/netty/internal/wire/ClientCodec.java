@@ -27,40 +27,7 @@ public final class ClientCodec {
     public static final int MAGIC = 0xf150_5841;
 
     /** The oldest protocol version that a connection can use. */
-    public static final int VERSION_MIN = 1;
-
-    /** The first protocol version with {@link ClientMessage.Rejected}. */
-    public static final int VERSION_WITH_REJECTED = 2;
-
-    /**
-     * The first protocol version with {@link ClientMessage.Subscribe}, {@code ReadLevel.notOlderThan} and
-     * {@link ClientMessage.Reason#REMOVED}.
-     */
-    public static final int VERSION_WITH_WATCHES = 3;
-
-    /** The first protocol version with {@link ClientMessage.Founded}. */
-    public static final int VERSION_WITH_FOUNDING = 4;
-
-    /** The first protocol version with {@link ClientMessage.Fetch} and the other messages about the log. */
-    public static final int VERSION_WITH_LOG = 4;
-
-    /** The first protocol version with {@link ClientMessage.Login}. */
-    public static final int VERSION_WITH_LOGIN = 4;
-
-    /** The first protocol version with {@link ClientMessage.Group}. */
-    public static final int VERSION_WITH_GROUPS = 4;
-
-    /** The first protocol version whose pages carry events. */
-    public static final int VERSION_WITH_EVENTS = 5;
-
-    /** The first protocol version whose clients follow a split. */
-    public static final int VERSION_WITH_SPLITS = 5;
-
-    /** The first protocol version with transactions, {@link ClientMessage.Await} and declined commands. */
-    public static final int VERSION_WITH_TRANSACTIONS = 5;
-
-    /** The first protocol version with commit times, and with {@link ClientMessage.Time}. */
-    public static final int VERSION_WITH_COMMIT_TIME = 5;
+    public static final int VERSION_MIN = 5;
 
     /** The newest protocol version. */
     public static final int VERSION_MAX = 5;

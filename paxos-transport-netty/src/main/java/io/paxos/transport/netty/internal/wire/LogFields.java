@@ -53,15 +53,6 @@ public final class LogFields {
         return !entry.commitTime().equals(Instant.EPOCH);
     }
 
-    /** Returns the page for a client that cannot read events and commit times. */
-    public static LogPage withoutEvents(LogPage page) {
-        List<Entry> entries = page.entries().stream()
-                .map(each ->
-                        new Entry(each.position(), each.agreedTimeMillis(), each.session(), each.command(), List.of()))
-                .toList();
-        return new LogPage(entries, page.next(), page.appliedSlot());
-    }
-
     static long length(Page page) {
         long length = PAGE_OVERHEAD_BYTES
                 + ClientFields.textLength(page.text())

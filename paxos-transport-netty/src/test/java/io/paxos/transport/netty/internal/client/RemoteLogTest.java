@@ -487,8 +487,7 @@ class RemoteLogTest {
 
     @Test
     void nodesThatDoNotServeTheirLogAreSkipped() throws Exception {
-        start(false, true, true);
-        proxies.get(2).forcesVersionOne = true;
+        start(false, true, false);
         write(1, 4);
         LogReader reader = reader();
         assertEquals(List.of(0), numbersOf(reader.readAndWait(Position.FIRST, TIMEOUT)));
@@ -498,7 +497,6 @@ class RemoteLogTest {
     @Test
     void callsFailAtOnceIfNoNodeServesItsLog() throws Exception {
         start(false, false, false);
-        proxies.get(2).forcesVersionOne = true;
         LogReader reader =
                 connect(builder -> builder.timeout(Duration.ofDays(1))).reader();
         for (CompletableFuture<?> call : List.of(
@@ -555,7 +553,7 @@ class RemoteLogTest {
         Socket socket = new Socket();
         socket.setReceiveBufferSize(4_096);
         socket.connect(address);
-        socket.getOutputStream().write(ClientCodec.encode(new ClientMessage.Hello(4, 4, 4 << 20, "", "stalled")));
+        socket.getOutputStream().write(ClientCodec.encode(new ClientMessage.Hello(5, 5, 4 << 20, "", "stalled")));
         for (int id = 0; id < Fetch.OPEN_MAX; id++) {
             socket.getOutputStream().write(ClientCodec.encode(new Fetch(id, Position.FIRST, 0)));
         }

@@ -2,7 +2,6 @@
 package io.paxos.transport.netty.internal.endpoint;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.paxos.internal.model.Decline;
 import io.paxos.internal.session.SessionReceiver;
@@ -14,8 +13,6 @@ import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** An older client must neither get a declined result, nor conclude that the command took effect. */
 class DeclinedCommandsTest {
@@ -52,23 +49,6 @@ class DeclinedCommandsTest {
                 .toList();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
-    void anOlderClientGetsTheEarlierResultsAndThenARefusal(int version) {
-        try (EmbeddedClient client = attach(version)) {
-            receiver.results(RESULTS);
-            receiver.gap(5);
-
-            assertEquals(List.of("2 APPLIED", "VERSION"), summary(client));
-            assertFalse(client.isOpen());
-        }
-        try (EmbeddedClient client = attach(version)) {
-            receiver.attached(5, RESULTS);
-
-            assertEquals(List.of("2 APPLIED", "VERSION"), summary(client));
-        }
-    }
-
     @Test
     void aFullQueueDoesNotReportADeclinedCommandAsApplied() {
         byte[] cause = Decline.SKIPPED.encode("é".repeat(200));
@@ -83,7 +63,7 @@ class DeclinedCommandsTest {
     }
 
     @Test
-    void aCurrentClientGetsAllResults() {
+    void aClientGetsAllResults() {
         try (EmbeddedClient client = attach(5)) {
             receiver.attached(5, RESULTS);
 

@@ -42,8 +42,7 @@ final class EmbeddedClient implements AutoCloseable {
         channel.pipeline().fireChannelActive();
         send(new ClientMessage.Hello(1, versionMax, frameBytesMax, "", "test"));
         List<ClientMessage> said = received();
-        boolean getsFounding = versionMax >= ClientCodec.VERSION_WITH_FOUNDING
-                && !endpoint.gateway.founding().isNone();
+        boolean getsFounding = !endpoint.gateway.founding().isNone();
         assertEquals(1 + (getsFounding ? 1 : 0) + (endpoint.hasGroups() ? 1 : 0), said.size(), said::toString);
         welcome = assertInstanceOf(ClientMessage.Welcome.class, said.get(said.size() - 1));
     }

@@ -89,16 +89,13 @@ class EndpointLogTest {
     }
 
     @Test
-    void eventsCountTowardsTheFrameAndAnOlderClientGetsNone() {
+    void eventsCountTowardsTheFrame() {
         node.append(1, List.of(new byte[2_500], new byte[1]));
         node.append(1, List.of(new byte[2_500]));
         EmbeddedClient current = connect();
-        EmbeddedClient older = connect(ClientCodec.VERSION_WITH_EVENTS - 1, FRAME_BYTES);
         current.send(new Fetch(1, Position.FIRST, 0));
-        older.send(new Fetch(1, Position.FIRST, 0));
 
         assertEquals(List.of(2), eventCountsOf(onlyPage(current.received())));
-        assertEquals(List.of(0, 0), eventCountsOf(onlyPage(older.received())));
     }
 
     private static List<Integer> eventCountsOf(Page page) {
@@ -196,15 +193,5 @@ class EndpointLogTest {
 
         stalled.close();
         assertEquals(List.of(1L), slotsOf(onlyPage(reader.received())));
-    }
-
-    @Test
-    void olderProtocolVersionHasNoFetch() {
-        EmbeddedClient client = connect(3, FRAME_BYTES);
-        client.send(new Fetch(1, Position.FIRST, 0));
-        assertEquals(
-                List.of(new ClientMessage.Refusal(
-                        ClientMessage.Reason.MISBEHAVED, "a message that clients of version 3 do not send: FETCH")),
-                client.received());
     }
 }

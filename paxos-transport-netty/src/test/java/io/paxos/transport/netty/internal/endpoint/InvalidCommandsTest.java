@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.model.Command;
 import io.paxos.internal.session.SessionReceiver;
-import io.paxos.internal.session.SessionResult;
-import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
@@ -16,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What clients of each protocol version receive when the state machine rejects a command. */
+/** What a client receives when the state machine rejects a command. */
 class InvalidCommandsTest {
     private static final SessionId SESSION = new SessionId(0, 7);
 
@@ -62,15 +60,6 @@ class InvalidCommandsTest {
                 .toList());
     }
 
-    private static List<String> summary(List<ClientMessage> messages) {
-        return messages.stream()
-                .map(message -> message instanceof ClientMessage.Results results
-                        ? results.results().get(0).sequence() + " "
-                                + results.results().get(0).status()
-                        : message.getClass().getSimpleName())
-                .toList();
-    }
-
     @Test
     void laterCommandsAreDroppedUntilTheClientAttachesAgain() {
         try (EmbeddedClient client = attach(9)) {
@@ -86,31 +75,10 @@ class InvalidCommandsTest {
 
     @Test
     void rejectionStatesThatTheSequenceWasForwardedEarlier() {
-        try (EmbeddedClient client = attach(2)) {
+        try (EmbeddedClient client = attach(5)) {
             client.send(commandsFrom(2, 1));
             client.send(commandsFrom(2, 0));
             assertEquals(List.of(new ClientMessage.Rejected(SESSION, 2, false, "empty")), client.received());
-        }
-    }
-
-    @Test
-    void oldClientSeesAnExpiryAfterTheResultsOfItsEarlierCommands() {
-        try (EmbeddedClient client = attach(1)) {
-            client.send(commandsFrom(2, 1, 0, 1));
-            assertEquals(List.of(), client.received());
-            receiver.results(
-                    List.of(new SessionResult(2, SessionResult.Status.APPLIED, new Position(5, 0), new byte[0])));
-            assertEquals(List.of("2 APPLIED", "3 EXPIRED"), summary(client.received()));
-            assertEquals(List.of(2L), forwarded);
-        }
-    }
-
-    @Test
-    void oldClientCannotMistakeAForwardedCommandForARefusedOne() {
-        try (EmbeddedClient client = attach(1)) {
-            client.send(commandsFrom(2, 1));
-            client.send(commandsFrom(2, 0));
-            assertEquals(List.of("Attached", "2 EXPIRED"), summary(client.received()));
         }
     }
 }

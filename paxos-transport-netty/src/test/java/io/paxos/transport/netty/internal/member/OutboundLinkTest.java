@@ -24,6 +24,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.ReferenceCountUtil;
+import io.paxos.internal.message.FrameFormat;
 import io.paxos.message.Frame;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.internal.connect.SharedLoops;
@@ -43,7 +44,8 @@ import org.slf4j.LoggerFactory;
 /** Tests a link on which the event loop and other threads send alternately. */
 @Timeout(60)
 class OutboundLinkTest {
-    private final FakePeer peer = new FakePeer(hello -> Fixtures.welcomeOf(2, 1, 1, FRAME_BYTES_MAX));
+    private final FakePeer peer =
+            new FakePeer(hello -> Fixtures.welcomeOf(2, 1, FrameFormat.PEER_VERSION_MIN, FRAME_BYTES_MAX));
     private NettyTransport node;
 
     OutboundLinkTest() throws IOException {}

@@ -16,7 +16,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.message.SampleMessages;
 import io.paxos.message.Frame;
@@ -53,40 +52,43 @@ import org.slf4j.LoggerFactory;
 class PeerConnectionTest {
 
     @ParameterizedTest
-    @CsvSource({"1, 1", "2, 2", "3, 3", "4, 4", "5, 5", "6, 6", "7, 7", "9, 8"})
-    void peerReceivesExactlyTheMessagesOfTheCommonVersion(int peerVersionMax, int common) throws IOException {
+    @CsvSource({"7, 7", "8, 8", "9, 8"})
+    void peerOfEachSupportedVersionReceivesAllMessages(int peerVersionMax, int common) throws IOException {
         try (FakePeer peer = peer(() -> peerVersionMax);
                 NettyTransport node = builder(peer).build()) {
-            assertEquals(1, node.frameVersion(N2));
+            assertEquals(7, node.frameVersion(N2));
             connect(node);
             assertEquals(common, node.frameVersion(N2));
-            int dropped = 0;
             for (Message message : SampleMessages.all()) {
                 Frame frame = new Frame(FoundingId.NONE, 0, member(1), 1, message);
                 node.send(N2, frame);
                 node.flush();
-                if (FrameFormat.versionOf(message) <= common) {
-                    assertArrayEquals(encoded(frame), readAfterProbes(peer.connection(), encoded(frame).length));
-                } else {
-                    dropped++;
-                }
+                assertArrayEquals(encoded(frame), readAfterProbes(peer.connection(), encoded(frame).length));
             }
-            assertEquals(
-                    SampleMessages.all().stream().anyMatch(message -> FrameFormat.versionOf(message) > common),
-                    dropped > 0);
-            assertEquals(dropped, node.counters().framesDropped());
+            assertEquals(0, node.counters().framesDropped());
+        }
+    }
+
+    @Test
+    void welcomeOfAPeerBeforeTheLastReleaseOpensNoConnection() throws IOException {
+        try (FakePeer peer = peer(() -> 6);
+                NettyTransport node = builder(peer).build()) {
+            node.start(introduction(1, 1), frame -> {});
+
+            until("a second attempt", () -> peer.hellos() >= 2);
+            assertEquals(0, node.counters().connectionsOpened());
         }
     }
 
     @Test
     void idleConnectionToASilentPeerIsReplacedAndNegotiatedAgain() throws IOException {
-        AtomicInteger version = new AtomicInteger(2);
-        try (FakePeer peer = peer(() -> version.getAndSet(1));
+        AtomicInteger version = new AtomicInteger(8);
+        try (FakePeer peer = peer(() -> version.getAndSet(7));
                 NettyTransport node =
                         builder(peer).deadPeerTimeout(Duration.ofSeconds(1)).build()) {
             connect(node);
             assertArrayEquals(probe(), peer.connection().readNBytes(probe().length));
-            until("a second connection of version 1", () -> peer.hellos() == 2 && node.frameVersion(N2) == 1);
+            until("a second connection of version 7", () -> peer.hellos() == 2 && node.frameVersion(N2) == 7);
         }
     }
 
@@ -94,7 +96,7 @@ class PeerConnectionTest {
     void connectionHasAKeepaliveProbeEachSecond() throws IOException {
         NioSocketChannel channel = new NioSocketChannel();
         Sockets sockets = new Sockets(Sockets.NIO.ioHandlers(), () -> channel, Sockets.NIO.listening());
-        try (FakePeer peer = peer(() -> 1);
+        try (FakePeer peer = peer(() -> 7);
                 NettyTransport node = builder(peer).sockets(sockets).build()) {
             connect(node);
             assertTrue(channel.config().isKeepAlive());
@@ -159,7 +161,7 @@ class PeerConnectionTest {
             public void onDisconnected() {}
         };
         var loops = EventLoops.newGroup(1, "connector", Sockets.NIO.ioHandlers());
-        try (FakePeer peer = peer(() -> 1)) {
+        try (FakePeer peer = peer(() -> 7)) {
             Address address = new Address("peer.test", peer.port());
             TransportContext local = Fixtures.local(
                     frame -> {},
@@ -174,10 +176,9 @@ class PeerConnectionTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"4, false", "5, true"})
-    void onlyAPeerThatReadsPingsReceivesThem(int peerVersionMax, boolean receivesPing) throws IOException {
-        try (FakePeer peer = peer(() -> peerVersionMax);
+    @Test
+    void aWriteIsPrecededByAPingWhenOneIsDue() throws IOException {
+        try (FakePeer peer = peer(() -> 7);
                 NettyTransport node = builder(peer).build()) {
             connect(node);
             // The first probe leaves later than the first ping is due.
@@ -188,7 +189,7 @@ class PeerConnectionTest {
             do {
                 next = peer.connection().readNBytes(probe().length);
             } while (Arrays.equals(next, probe()));
-            assertEquals(receivesPing, Arrays.equals(next, ControlCodec.encode(new ControlFrame.Ping())));
+            assertArrayEquals(ControlCodec.encode(new ControlFrame.Ping()), next);
         }
     }
 

@@ -83,15 +83,24 @@ public class PeerRegistryTest {
                 new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 6, 1, 1, 1, Announcement.NONE));
         assertRefused(
                 Reason.WIRE_VERSION,
-                "n2/2222 reads frames of versions 98..99, n1/1111 of 1.." + FrameFormat.VERSION_MAX,
+                "n2/2222 reads frames of versions 98..99, n1/1111 of 7.." + FrameFormat.VERSION_MAX,
                 new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 98, 99, 1, Announcement.NONE));
         assertNull(registry.admit(fits, new Connection()), "none of these left a trace");
     }
 
     @Test
-    void aVersionRangeThatOverlapsIsWelcome() {
+    void aPeerOfTheLastReleaseIsWelcome() {
         assertNull(registry.admit(
-                new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 0, 4, 1, Announcement.NONE), new Connection()));
+                new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 1, 7, 1, Announcement.NONE), new Connection()));
+    }
+
+    @Test
+    void anOlderPeerIsRefusedWithTheWayToUpgrade() {
+        assertRefused(
+                Reason.WIRE_VERSION,
+                "n2/2222 runs a version before 0.6.0, which cannot work with n1/1111. Upgrade all nodes to 0.6.0 first,"
+                        + " or stop all nodes for the upgrade",
+                new HandshakeInfo(CLUSTER, member(2), 1, RUN, N1, 0, 1, 6, 1, Announcement.NONE));
     }
 
     @Test

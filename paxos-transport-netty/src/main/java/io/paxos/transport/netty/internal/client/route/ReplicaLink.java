@@ -7,7 +7,6 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.client.ClientSettings;
 import io.paxos.transport.netty.internal.client.NodeConnection;
 import io.paxos.transport.netty.internal.client.NodeLink;
-import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Join;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Joined;
@@ -110,11 +109,6 @@ final class ReplicaLink extends NodeLink {
         }
         NodeConnection host = hosts.linkTo(node);
         return host != null && (host.isOpen() ? host.node().equals(node) : host.isInFirstAttempt());
-    }
-
-    @Override
-    public int version() {
-        return connection == null ? ClientCodec.VERSION_WITH_GROUPS : connection.version();
     }
 
     @Override

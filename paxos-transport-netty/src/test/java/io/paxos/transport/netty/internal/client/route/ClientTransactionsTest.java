@@ -365,24 +365,6 @@ class ClientTransactionsTest {
         assertEquals(List.of(0L, 0L), balancesIn(deposit(connect(), 0, 0).commit()));
     }
 
-    @Test
-    void aClientOfAnOlderVersionIsRefusedFromTheFirstTransactionOn() throws IOException {
-        start(1, endpoint -> {});
-        var refusal = new ClientMessage.Refusal(
-                ClientMessage.Reason.VERSION,
-                "this cluster runs transactions or messages, which needs protocol version 5, but the client has"
-                        + " version 4; upgrade the client");
-        try (WireClient old = join(hello(4))) {
-            balancesIn(deposit(connect(), 1, 1).commit());
-
-            old.send(new ClientMessage.Attach(SESSION, 1));
-            assertEquals(refusal, old.expect(ClientMessage.Refusal.class));
-        }
-        try (WireClient later = new WireClient(endpoints.get(1).localAddress(), hello(4))) {
-            assertEquals(refusal, later.expect(ClientMessage.Refusal.class));
-        }
-    }
-
     private WireClient join(ClientMessage... greeting) throws IOException {
         WireClient wire = new WireClient(endpoints.get(1).localAddress(), greeting);
         if (greeting.length > 1) {

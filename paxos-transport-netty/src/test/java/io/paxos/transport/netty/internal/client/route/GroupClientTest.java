@@ -58,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class GroupClientTest {
     private static final byte[] ONE = bytesOf(1);
-    private static final ClientMessage.Hello HELLO = new ClientMessage.Hello(1, 4, 1 << 20, "", "test");
+    private static final ClientMessage.Hello HELLO = new ClientMessage.Hello(1, 5, 1 << 20, "", "test");
     private static final AtomicInteger LAST_GROUP = new AtomicInteger(100);
 
     private static SocketHosts hosts;
@@ -288,12 +288,12 @@ class GroupClientTest {
 
     @Test
     void hostRefusesOlderClients() throws IOException {
-        ClientMessage hello = new ClientMessage.Hello(1, 3, 1 << 20, "", "old");
+        ClientMessage hello = new ClientMessage.Hello(1, 4, 1 << 20, "", "old");
         try (WireClient wire = new WireClient(hosts.endpoint(1).localAddress(), hello)) {
             assertEquals(
                     new ClientMessage.Refusal(
                             ClientMessage.Reason.VERSION,
-                            "this cluster has groups; upgrade the client, and call forKey or group"),
+                            "the client has protocol version 4, but this node needs 5; upgrade the client to 0.6.0 or later"),
                     wire.expect(ClientMessage.Refusal.class));
         }
     }
