@@ -89,22 +89,22 @@ final class ComparisonMutants {
                 mutant(
                         "comparison-during-snapshot",
                         "a state is captured while a snapshot is written",
-                        "SnapshotCoordinator",
+                        "SnapshotSaver",
                         "= !policy.isTakingSnapshot();",
                         "= true;",
                         "aSnapshotAndAComparisonNeverHoldCapturesAtOnce"),
                 mutant(
                         "snapshot-during-comparison",
                         "a snapshot begins while a state is hashed",
-                        "SnapshotCoordinator",
+                        "SnapshotSaver",
                         "isSaveWaiting = isCaptureReserved;",
                         "isSaveWaiting = false;",
                         "aSnapshotAndAComparisonNeverHoldCapturesAtOnce"),
                 mutant(
                         "comparison-ignores-setting",
                         "a node without automatic snapshots captures its state",
-                        "SnapshotCoordinator",
-                        "(snapshotOptions.everyBytes() > 0 || snapshotOptions.everySlots() > 0)",
+                        "SnapshotSaver",
+                        "(options.everyBytes() > 0 || options.everySlots() > 0)",
                         "true",
                         "withoutAutomaticSnapshotsNoStateIsCaptured"),
                 mutant(

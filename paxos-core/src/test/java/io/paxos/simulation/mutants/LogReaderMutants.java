@@ -54,7 +54,7 @@ final class LogReaderMutants {
                         .inRunsWithLogReaders(),
                 Mutant.of("snapshot-before-the-mark", "R9", "a restart right after a snapshot trims the whole log")
                         .in(
-                                "SnapshotCoordinator",
+                                "SnapshotSaver",
                                 "mark.await(slot, files::resumeWrite,",
                                 "files.resumeWrite(); if (false) mark.await(slot, files::resumeWrite,")
                         .inRunsWithLogReaders(),

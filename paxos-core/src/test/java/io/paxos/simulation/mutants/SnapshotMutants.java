@@ -26,12 +26,12 @@ final class SnapshotMutants {
                                 "EarlySnapshotTest#onlyRegularSnapshotsTrimTheLogEvenAcrossARestart",
                                 "the log is only shorter"),
                 Mutant.of("served-let-go", "R7", "a snapshot is deleted while another member fetches it")
-                        .in("SnapshotCoordinator", "            files.hold(now);\n", "")
+                        .in("SnapshotProvider", "            files.hold(now);\n", "")
                         .caughtBy(
                                 "DriverTest#snapshotIsHeldWhileAMemberFetchesIt",
                                 "the member restarts the transfer, and finishes when the load ends"),
                 Mutant.of("time-of-snapshot-lost", "R6", "agreed time restarts at 0 if the log ends at its floor")
-                        .in("SnapshotCoordinator", "if (knowsMore || knowsTheTime) {", "if (knowsMore) {")
+                        .in("SnapshotReceiver", "if (knowsMore || knowsTheTime) {", "if (knowsMore) {")
                         .caughtBy(
                                 "RestoredStartTest#leaderWithAnEmptyLogContinuesFromTheSnapshotTime",
                                 "a member must be sent a snapshot of the very last slot, restart and lead before"

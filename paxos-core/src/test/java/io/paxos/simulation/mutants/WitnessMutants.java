@@ -61,7 +61,7 @@ final class WitnessMutants {
                         .in("LogApplier", "commands.applyToMembers(batch.commands());", "")
                         .caughtBy(DRIVERS + "theSnapshotOfAWitnessHasTheLatestMembers", "these runs change no members"),
                 Mutant.of("witness-offers-state", "M15", "a full voter installs the empty state of a witness")
-                        .in("SnapshotCoordinator", "policy.takeRequest(from.node(), request)", "false")
+                        .in("SnapshotProvider", "policy.takeRequest(from.node(), request)", "false")
                         .in("CatchUp", "&& !from.isWitness()", "")
                         .caughtBy(
                                 "WitnessTest#aWitnessThatDropsItsLogLetsWritesContinueAndReportsTheRisk",
@@ -124,7 +124,7 @@ final class WitnessMutants {
                                 "it needs a crash before the mark, and then a loss"),
                 Mutant.of("witness-skips-too-far", "M15", "a witness skips slots that a full voter lacks")
                         .in(
-                                "SnapshotCoordinator",
+                                "SnapshotProvider",
                                 "request.wanted().isNone() ? request.offset() :",
                                 "request.wanted().isNone() ? feed.applied() :")
                         .caughtBy(

@@ -149,7 +149,7 @@ final class ChosenValueDispatcher {
         }
         long first = request.slots().first();
         long last = Math.min(request.slots().last(), first + pageSlotsMax - 1);
-        snapshots.onCatchUpRead(first);
+        snapshots.provider().onCatchUpRead(first);
         lastReadId++;
         catchUpReads.put(lastReadId, request);
         workers.readChosen(new JournalRead(lastReadId, new SlotRange(first, last), replica.pageBytes()));
@@ -179,7 +179,7 @@ final class ChosenValueDispatcher {
             long first = request.slots().first();
             outbox.send(
                     request.to(),
-                    new Message.CatchUpPage(request.nonce(), first, chosen, snapshots.floor(), feed.knownChosen()));
+                    new Message.CatchUpPage(request.nonce(), first, chosen, snapshots.saver().floor(), feed.knownChosen()));
         }
     }
 

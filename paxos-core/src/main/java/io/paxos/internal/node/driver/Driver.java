@@ -19,6 +19,7 @@ import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.apply.RestorePoint;
+import io.paxos.internal.node.apply.SnapshotInterval;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.client.RetryBackoff;
 import io.paxos.internal.node.driver.command.CommandFeeder;
@@ -44,7 +45,9 @@ import io.paxos.internal.node.driver.read.RetainedLog;
 import io.paxos.internal.node.driver.state.DivergenceDetector;
 import io.paxos.internal.node.driver.state.HashComparison;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
-import io.paxos.internal.node.driver.state.SnapshotPorts;
+import io.paxos.internal.node.driver.state.SnapshotProvider;
+import io.paxos.internal.node.driver.state.SnapshotReceiver;
+import io.paxos.internal.node.driver.state.SnapshotSaver;
 import io.paxos.internal.node.driver.state.StateComparison;
 import io.paxos.internal.node.failure.OpenFailure;
 import io.paxos.internal.node.time.NodeTime;
@@ -194,7 +197,6 @@ public final class Driver {
         this.log = new RetainedLog(recovered, options.retention(), ports, workers, mark, feed, lowestLostSlot);
         this.logReads = new LogReads(self, clock, feed, workers, log, options.limits());
         this.snapshots = new SnapshotCoordinator(
-                self,
                 core,
                 clock,
                 outbox,
@@ -216,7 +218,7 @@ public final class Driver {
                 new HashComparison(self, snapshots.divergenceRules(), ports::onDiverged, this::stopAsDiverged));
         divergenceDetector.onRestored(restored.slot());
         this.comparison = new StateComparison(
-                self, replica, clock, outbox, leaderMonitor, feed, ports, workers, options, snapshots, boot);
+                self, replica, clock, outbox, leaderMonitor, feed, ports, workers, options, snapshots.saver(), boot);
         var lostSlot = new LostSlotProbe(core::stepAndDrain, lowestLostSlot, clock, timing.heartbeatMillis());
         this.duties = new MemberDuties(
                 self,
@@ -254,7 +256,7 @@ public final class Driver {
                 options,
                 duties,
                 boot,
-                snapshots::floor);
+                snapshots.saver()::floor);
         duties.service().connect(failures::isActive, load::isLoading);
         this.chosenDispatcher = new ChosenValueDispatcher(
                 replica,
@@ -362,7 +364,7 @@ public final class Driver {
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }
         tickPort.beginIteration();
-        if (isFirst && feed.applied() < snapshots.floor()) {
+        if (isFirst && feed.applied() < snapshots.saver().floor()) {
             core.stepAndDrain(new Event.SnapshotLost());
         }
     }
@@ -418,7 +420,7 @@ public final class Driver {
             startReads();
         }
         if (!core.isStopped()) {
-            divergenceDetector.onFloor(snapshots.floor());
+            divergenceDetector.onFloor(snapshots.saver().floor());
             divergenceDetector.onTime(clock.iterationMillis(), feed.applied());
             comparison.endIteration();
         }
@@ -655,9 +657,24 @@ public final class Driver {
         core.stepAndDrain(new Event.ValuesUnknown(unknown));
     }
 
-    /** Returns the receiver of snapshot requests and {@link SnapshotPorts} results. Use it only within an iteration. */
-    public SnapshotCoordinator snapshots() {
-        return snapshots;
+    /** Returns the receiver of requests for a save, and of their results. Use it only within an iteration. */
+    public SnapshotSaver snapshots() {
+        return snapshots.saver();
+    }
+
+    /** Returns the receiver of the pieces that were read for other members. Use it only within an iteration. */
+    public SnapshotProvider snapshotProvider() {
+        return snapshots.provider();
+    }
+
+    /** Returns the receiver of the steps of an incoming snapshot. Use it only within an iteration. */
+    public SnapshotReceiver snapshotReceiver() {
+        return snapshots.receiver();
+    }
+
+    /** See {@link SnapshotCoordinator#restoreCoveredSlot}. */
+    public void restoreCoveredSlot(long slot, SnapshotInterval interval) {
+        snapshots.restoreCoveredSlot(slot, interval);
     }
 
     public AutoJoin autoJoin() {
@@ -831,7 +848,7 @@ public final class Driver {
                 limiter.commands(),
                 limiter.bytes(),
                 duties.refusedBy(),
-                snapshots.floor(),
+                snapshots.saver().floor(),
                 snapshots.status(),
                 divergenceDetector.divergence(),
                 comparison.difference(),

@@ -52,7 +52,7 @@ record EffectRouter(
         brief.onNotice();
         if (notice instanceof Notice.LeaderChanged changed) {
             leaderMonitor.onLeaderChanged(changed);
-            snapshots.leader(changed.leader().owner().node());
+            snapshots.receiver().leader(changed.leader().owner().node());
             commandFeeder.onLeaderChanged(changed.leader().owner().node());
             reads.leaderChanged(clock.iterationMillis());
             session.onLeaderChanged(leaderMonitor.takesCommands());
@@ -76,7 +76,7 @@ record EffectRouter(
             }
             return;
         } else if (notice instanceof Notice.SnapshotNeeded needed) {
-            snapshots.onSnapshotNeeded(needed);
+            snapshots.receiver().onSnapshotNeeded(needed);
             duties.service().onSnapshotNeeded(needed);
             return;
         } else if (notice instanceof Notice.ChangeDeferred deferred) {

@@ -94,15 +94,15 @@ final class MessageRouter {
     /** Passes a message to its handler. Some bypass the core, and some need no further handler. */
     private void route(MemberId from, Message message) {
         if (message instanceof SnapshotRequest request) {
-            if (!snapshots.onRequest(from, request)) {
+            if (!snapshots.provider().onRequest(from, request)) {
                 filter.countDropped(DropReason.READS_BUSY, 1);
             }
         } else if (message instanceof Message.SnapshotOrder order) {
-            snapshots.onOrder(from.node(), order);
+            snapshots.provider().onOrder(from.node(), order);
         } else if (message instanceof Message.SnapshotPending pending) {
-            snapshots.onPending(from.node(), pending);
+            snapshots.receiver().onPending(from.node(), pending);
         } else if (message instanceof SnapshotPiece piece) {
-            snapshots.onPiece(from.node(), piece);
+            snapshots.receiver().onPiece(from.node(), piece);
         } else if (message instanceof StateHashes hashes) {
             divergenceDetector.onHashes(from, hashes);
         } else if (message instanceof Message.ComparisonOrder order) {
@@ -128,7 +128,7 @@ final class MessageRouter {
             if (message instanceof Heartbeat heartbeat) {
                 leaderMonitor.onHeartbeatReceived(heartbeat);
             } else if (message instanceof Message.CatchUpPage page) {
-                snapshots.onPage(from.node(), page);
+                snapshots.receiver().onPage(from.node(), page);
             } else if (message instanceof Message.ForwardRefused || message instanceof Message.ClientRefused) {
                 commandFeeder.onForwardRefused();
             }
@@ -139,7 +139,7 @@ final class MessageRouter {
     private void onBacklog(NodeId peer) {
         core.stepAndDrain(new Event.LinkBacklogged(peer));
         commandFeeder.onBacklog(peer);
-        snapshots.onBacklog(peer);
+        snapshots.receiver().onBacklog(peer);
     }
 
     private void onCongestion(Event.LinkCongested link) {

@@ -357,7 +357,7 @@ public final class NodeRuntime {
         openRead(read.reader(), onExecutor, ticket -> driver -> driver.read(read.with(ticket)));
     }
 
-    /** See {@link io.paxos.internal.node.driver.state.SnapshotCoordinator#keepForBackup}. */
+    /** See {@link io.paxos.internal.node.driver.state.SnapshotSaver#keepForBackup}. */
     public void keepForBackup(long millis) {
         inbox.put(driver -> driver.snapshots().keepForBackup(millis));
     }

@@ -210,7 +210,7 @@ final class FailureKeeper {
                 install.prepared().cancel();
             }
             var skipped = log.installResult(install.id(), true);
-            inbox.put(driver -> driver.snapshots().onInstallFinished(skipped));
+            inbox.put(driver -> driver.snapshotReceiver().onInstallFinished(skipped));
             return true;
         }
         if (interruption != null) {

@@ -68,9 +68,8 @@ public final class NodeCore {
         }
         applier.failureMemory.use(options.failurePolicy());
         driver.failures().restore(applier.failureMemory.takeFileOfStart());
-        driver.snapshots().resumeFrom(workers.partialSnapshot());
-        driver.snapshots()
-                .restoreCoveredSlot(
+        driver.snapshotReceiver().resumeFrom(workers.partialSnapshot());
+        driver.restoreCoveredSlot(
                         workers.snapshots().files.store().floor(),
                         workers.snapshots().logFiles().interval());
         driver.log()

@@ -228,7 +228,7 @@ public final class SnapshotTasks {
             SnapshotFiles.Piece piece = readPiece(read, memory);
             if (pieces.tryHold(memory)) {
                 inbox.put(driver ->
-                        pieces.consume(memory, () -> driver.snapshots().onPieceRead(read, piece.id(), piece.bytes())));
+                        pieces.consume(memory, () -> driver.snapshotProvider().onPieceRead(read, piece.id(), piece.bytes())));
             }
         } finally {
             if (memory != null) {
@@ -255,7 +255,7 @@ public final class SnapshotTasks {
         } catch (IOException failure) {
             stopReceiving();
             owner.onReceiveFailed(id, failure);
-            inbox.put(driver -> driver.snapshots().onStoreFailed(id));
+            inbox.put(driver -> driver.snapshotReceiver().onStoreFailed(id));
         }
     }
 
@@ -267,7 +267,7 @@ public final class SnapshotTasks {
         if (prepared != null && !owner.tryStart(prepared)) {
             cancelPreparation();
         }
-        inbox.put(driver -> driver.snapshots().onStored(id, offset));
+        inbox.put(driver -> driver.snapshotReceiver().onStored(id, offset));
     }
 
     private void store(SnapshotTask.Store task) throws IOException {
@@ -276,7 +276,7 @@ public final class SnapshotTasks {
         WriteThrottle throttle = owner.beforeReceiveStep();
         if (files.store(id, task.offset(), task.piece())) {
             throttle.stepDone();
-            inbox.put(driver -> driver.snapshots().onStored(id, end));
+            inbox.put(driver -> driver.snapshotReceiver().onStored(id, end));
         }
     }
 

@@ -396,6 +396,6 @@ public final class TaskApplier {
         }
         InstallResult report = early == null ? keeper.install(install.id(), logApplier) : early;
         owner.afterInstall(report);
-        inbox.put(driver -> driver.snapshots().onInstallFinished(report));
+        inbox.put(driver -> driver.snapshotReceiver().onInstallFinished(report));
     }
 }

@@ -356,7 +356,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
                 limiter.commands(),
                 limiter.bytes(),
                 inbox.frameBytes(),
-                Math.max(driver.snapshots().bufferedBytes(), snapshots.queuedBytes()));
+                Math.max(driver.snapshotReceiver().bufferedBytes(), snapshots.queuedBytes()));
     }
 
     /** Sets the action that runs after each iteration. */

@@ -464,7 +464,7 @@ class DriverTest {
         MemberId asker = cluster.followers().get(0).self;
         SnapshotId ten = new SnapshotId(10, 100, 7);
         leader.driver.receive(new Frame(founding, 0, asker, 1, new Message.SnapshotRequest(6, SnapshotId.NONE, 0, 64)));
-        leader.driver.snapshots().onPieceRead(onlyReadOfTheNewestSnapshot(leader), ten, Value.of(new byte[64]));
+        leader.driver.snapshotProvider().onPieceRead(onlyReadOfTheNewestSnapshot(leader), ten, Value.of(new byte[64]));
         assertEquals(List.of(new SnapshotTask.Hold(ten)), HeldWork.takeAll(leader.held().snapshotTasks));
         cluster.run(4_900);
         assertEquals(List.of(), HeldWork.takeAll(leader.held().snapshotTasks));

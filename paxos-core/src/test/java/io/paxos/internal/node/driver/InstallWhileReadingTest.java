@@ -84,7 +84,7 @@ class InstallWhileReadingTest {
         again.driver.beginIteration(cluster.nowMillis + 10, false);
         RestorePoint restored = new RestorePoint(50, 7, 100);
         again.driver
-                .snapshots()
+                .snapshotReceiver()
                 .onInstallFinished(new InstallResult(
                         new SnapshotId(50, 100, 1),
                         false,

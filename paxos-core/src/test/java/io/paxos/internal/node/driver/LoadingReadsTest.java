@@ -154,7 +154,7 @@ class LoadingReadsTest {
         assertTrue(survivor.driver.status().loading());
         RestorePoint point = new RestorePoint(50, 0, 100, null, true, 0);
         survivor.driver
-                .snapshots()
+                .snapshotReceiver()
                 .onInstallFinished(new InstallResult(
                         new SnapshotId(50, 100, 7),
                         false,

@@ -7,7 +7,7 @@ import io.paxos.internal.message.Message.SnapshotPiece;
 import io.paxos.internal.message.Message.SnapshotRequest;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
-import io.paxos.internal.node.driver.state.SnapshotCoordinator;
+import io.paxos.internal.node.driver.state.SnapshotReceiver;
 import io.paxos.internal.node.work.HeldWork;
 import io.paxos.internal.node.work.SnapshotTask;
 import io.paxos.internal.protocol.Notice;
@@ -25,7 +25,7 @@ class OvertakenSnapshotTest {
     private final TurnedNode leader = cluster.settle();
     private final TurnedNode node = cluster.followers().get(0);
     private final NodeId source = cluster.followers().get(1).self.node();
-    private final SnapshotCoordinator snapshots = node.driver.snapshots();
+    private final SnapshotReceiver snapshots = node.driver.snapshotReceiver();
 
     @Test
     void snapshotOfAnAppliedSlotIsNotPublished() {

@@ -75,7 +75,7 @@ class RestoredDirectoryTest {
         copy.applyStuck = true;
         List<CommandOutcome> outcomes = copy.submit("new", 5_000);
         cluster.run(1_000);
-        copy.driver.snapshots().onInstallFinished(snapshot(3, 4_711));
+        copy.driver.snapshotReceiver().onInstallFinished(snapshot(3, 4_711));
         assertEquals(List.of(), outcomes);
         assertStoppedAsCopy(copy);
     }
@@ -83,7 +83,7 @@ class RestoredDirectoryTest {
     @Test
     void theCopyStopsWhenASnapshotWithoutProcessIdsContainsCommandsThatItNeverSent() {
         TurnedNode copy = restoreThirdNode();
-        copy.driver.snapshots().onInstallFinished(snapshot(3, NodeProcesses.UNKNOWN));
+        copy.driver.snapshotReceiver().onInstallFinished(snapshot(3, NodeProcesses.UNKNOWN));
         assertStoppedAsCopy(copy);
     }
 

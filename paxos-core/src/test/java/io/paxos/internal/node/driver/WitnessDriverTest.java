@@ -150,7 +150,7 @@ class WitnessDriverTest {
         start(false);
         assertTrue(a.driver.status().applied() > 1);
 
-        a.driver.snapshots().onRequest(w.self, new Message.SnapshotRequest(7, SnapshotId.NONE, 1, 1));
+        a.driver.snapshotProvider().onRequest(w.self, new Message.SnapshotRequest(7, SnapshotId.NONE, 1, 1));
         cluster.tick();
 
         assertEquals(

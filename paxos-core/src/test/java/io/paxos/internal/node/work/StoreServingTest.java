@@ -133,7 +133,7 @@ class StoreServingTest {
     }
 
     private void readLog(long slot) {
-        node.iterate(driver -> driver.snapshots().onCatchUpRead(slot));
+        node.iterate(driver -> driver.snapshotProvider().onCatchUpRead(slot));
     }
 
     private void backUp() throws IOException {

@@ -106,8 +106,8 @@ public final class KnownMembers {
                 .filter(node -> !node.equals(self.node()))
                 .toList();
         filter.onHistory(chosen);
-        snapshots.members(others);
-        WitnessLog witnessLog = snapshots.witnessLog();
+        snapshots.receiver().members(others);
+        WitnessLog witnessLog = snapshots.saver().witnessLog();
         witnessLog.onHistory(chosen);
         reports.retain(others);
         states.setMembers(
@@ -123,7 +123,7 @@ public final class KnownMembers {
         if (applied != null && applied != table) {
             table = applied;
             divergenceDetector.setMembers(applied);
-            snapshots.onMembersApplied(applied);
+            snapshots.provider().onMembersApplied(applied);
             peersOutdated = true;
         }
     }

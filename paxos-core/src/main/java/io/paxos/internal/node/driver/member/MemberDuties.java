@@ -158,7 +158,7 @@ public final class MemberDuties {
                 rivals,
                 settings,
                 () -> removed,
-                snapshots::floor);
+                snapshots.saver()::floor);
         this.survey = new VoterSurvey(timing);
         this.agreement =
                 new ReleaseAgreement(session, ports, members, memberStates, release, options.automaticReleaseMax());
@@ -220,10 +220,10 @@ public final class MemberDuties {
         } else if (message instanceof Message.Settings report) {
             settings.onSettings(from.node(), report);
         } else if (message instanceof Message.WitnessState state) {
-            snapshots.witnessLog().onState(from, state);
+            snapshots.saver().witnessLog().onState(from, state);
         } else if (message instanceof Message.DurableProgress progress) {
             members.reports.add(from, progress, feed.knownChosen());
-            snapshots.witnessLog().onProgress(from, progress);
+            snapshots.saver().witnessLog().onProgress(from, progress);
             Message counted =
                     leaderMonitor.isSelfElected() ? futureVoters.discount(from, progress, members.history()) : progress;
             core.stepAndDrain(new Event.MessageArrived(from, counted));
@@ -348,7 +348,7 @@ public final class MemberDuties {
         boolean leads = leaderMonitor.isSelfLeading();
         boolean isFull = !disk.report().mayVote();
         memberStates.poll(members.others(), node -> isFull || (leads && preference.ranksAboveSelf(node)), nowMillis);
-        if (leads && snapshots.floor() > 0) {
+        if (leads && snapshots.saver().floor() > 0) {
             pollFetchingMembers(nowMillis);
         }
         // A successor would repeat the wait for inherited timestamps, so a chain of transfers could stall the log.
@@ -365,7 +365,7 @@ public final class MemberDuties {
         List<NodeId> learners = members.history().current().learners().stream()
                 .filter(ports::isReachable)
                 .toList();
-        for (NodeId member : fetchingMembers.poll(replica.memberProgress(), learners, snapshots.floor(), nowMillis)) {
+        for (NodeId member : fetchingMembers.poll(replica.memberProgress(), learners, snapshots.saver().floor(), nowMillis)) {
             outbox.send(member, new Message.ProgressRequest(feed.knownChosen()));
         }
     }

@@ -19,7 +19,7 @@ public interface SnapshotPorts {
 
     /**
      * Captures the state after all slots queued so far, and writes it durably. Then calls
-     * {@link SnapshotCoordinator#onSaved} or {@link SnapshotCoordinator#onNotTaken}.
+     * {@link SnapshotSaver#onSaved} or {@link SnapshotSaver#onNotTaken}.
      */
     void take(ApplyTask.Take take);
 
@@ -27,21 +27,21 @@ public interface SnapshotPorts {
     StateKind stateKind();
 
     /**
-     * Makes the store durable up to all slots queued so far. Then calls {@link SnapshotCoordinator#onSaved} or
-     * {@link SnapshotCoordinator#onNotTaken}.
+     * Makes the store durable up to all slots queued so far. Then calls {@link SnapshotSaver#onSaved} or
+     * {@link SnapshotSaver#onNotTaken}.
      */
     void flush(ApplyTask.Flush flush);
 
     /** Deletes the snapshots whose state the store includes, unless they are held. Reports no result. */
     void deleteObsolete();
 
-    /** Continues the write or flush that has called {@link SnapshotCoordinator#awaitMark}. */
+    /** Continues the write or flush that has called {@link SnapshotSaver#awaitMark}. */
     void resumeWrite();
 
-    /** Fails that write or flush instead, and then calls {@link SnapshotCoordinator#onNotTaken}. */
+    /** Fails that write or flush instead, and then calls {@link SnapshotSaver#onNotTaken}. */
     void cancelWrite(String reason);
 
-    /** Reads a piece for another member, and then calls {@link SnapshotCoordinator#onPieceRead}. */
+    /** Reads a piece for another member, and then calls {@link SnapshotProvider#onPieceRead}. */
     void readPiece(SnapshotReadRequest read);
 
     /**
@@ -51,14 +51,14 @@ public interface SnapshotPorts {
     void hold(SnapshotId id);
 
     /**
-     * Starts or resumes receiving a snapshot. Then calls {@link SnapshotCoordinator#onStored} with the offset to
-     * continue at, or {@link SnapshotCoordinator#onStoreFailed}.
+     * Starts or resumes receiving a snapshot. Then calls {@link SnapshotReceiver#onStored} with the offset to
+     * continue at, or {@link SnapshotReceiver#onStoreFailed}.
      */
     void receive(SnapshotId id);
 
     /**
-     * Appends a piece, and then calls {@link SnapshotCoordinator#onStored} or
-     * {@link SnapshotCoordinator#onStoreFailed}. A borrowed piece is valid only during the call.
+     * Appends a piece, and then calls {@link SnapshotReceiver#onStored} or
+     * {@link SnapshotReceiver#onStoreFailed}. A borrowed piece is valid only during the call.
      */
     void store(SnapshotId id, long offset, Value piece);
 
@@ -71,8 +71,8 @@ public interface SnapshotPorts {
 
     /**
      * Verifies a completely received snapshot and makes it durable. Restores from it after all slots queued so far,
-     * unless the state is then at least as new. Then calls {@link SnapshotCoordinator#onInstallFinished} or
-     * {@link SnapshotCoordinator#onStoreFailed}.
+     * unless the state is then at least as new. Then calls {@link SnapshotReceiver#onInstallFinished} or
+     * {@link SnapshotReceiver#onStoreFailed}.
      */
     void install(SnapshotId id);
 

@@ -50,7 +50,7 @@ public final class StateComparison {
     private final DriverPorts ports;
     private final WorkerPorts workers;
     private final DriverOptions options;
-    private final SnapshotCoordinator snapshots;
+    private final SnapshotSaver snapshots;
     private final ComparedAnswers answers;
     private final boolean hasRestarted;
 
@@ -76,7 +76,7 @@ public final class StateComparison {
             DriverPorts ports,
             WorkerPorts workers,
             DriverOptions options,
-            SnapshotCoordinator snapshots,
+            SnapshotSaver snapshots,
             long boot) {
         this.self = self;
         this.replica = replica;

@@ -70,7 +70,7 @@ interface StatePolicy {
     /** Passes the save that has begun to the workers. */
     void save(Founding founding, long floor, long nowMillis);
 
-    /** Records the report of {@link SnapshotCoordinator#onSaved}. Returns whether to trim the log. */
+    /** Records the report of {@link SnapshotSaver#onSaved}. Returns whether to trim the log. */
     boolean onSaved(SnapshotId snapshot, long durableSlot, long nowMillis);
 
     default void onNotSaved(long nowMillis) {}

@@ -24,7 +24,7 @@ import io.paxos.internal.node.driver.member.ChangeOutcome.Done;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Open;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Reason;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Refused;
-import io.paxos.internal.node.driver.state.SnapshotCoordinator;
+import io.paxos.internal.node.driver.state.SnapshotReceiver;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
@@ -294,7 +294,7 @@ class PendingChangesTest {
                         || sent.frame().message() instanceof Message.ChosenValues);
         begin(1, ADD_N4, 60_000);
         cluster.run(3_000);
-        SnapshotCoordinator snapshots = joining.driver.snapshots();
+        SnapshotReceiver snapshots = joining.driver.snapshotReceiver();
         snapshots.leader(n(9));
         snapshots.onSnapshotNeeded(new Notice.SnapshotNeeded(n(9), 2));
         SnapshotId id = new SnapshotId(2, 100, 7);
