@@ -186,13 +186,14 @@ public final class GroupRules implements LogRules {
     }
 
     private @Nullable DelayedRead runGuarded(ReadTask read, LogApplier log, ReadGuard.@Nullable Wait earlier) {
-        ReadGuard.Wait wait = exchange.reads().run(read.reader()::read, earlier, log.applied(), log.stateSlot());
+        ReadGuard.Wait wait = exchange.reads()
+                .run(read.reader()::read, earlier, log.applied(), log.state().stateSlot());
         return wait == null ? null : () -> runGuarded(read, log, wait);
     }
 
     @Override
     public @Nullable DelayedRead runReadAtTime(ReadTask read, LogApplier log) {
-        return timedReads.run(read, log, log.stateSlot());
+        return timedReads.run(read, log, log.state().stateSlot());
     }
 
     @Override

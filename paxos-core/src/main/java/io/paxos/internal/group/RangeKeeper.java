@@ -94,8 +94,8 @@ public final class RangeKeeper {
         log.commitStore();
         long slot = log.applied();
         long agreedTimeMillis = log.agreedTimeMillis();
-        long chain = log.chainValue();
-        byte[] ofChild = log.tables().encodeForNewLog(tables.encodeForChild(cut.ofChild()));
+        long chain = log.snapshots().chainValue();
+        byte[] ofChild = log.state().tables().encodeForNewLog(tables.encodeForChild(cut.ofChild()));
         Fork.Content content;
         try {
             content = application instanceof DiskApplication store
@@ -105,7 +105,7 @@ public final class RangeKeeper {
                             agreedTimeMillis,
                             chain,
                             ofChild,
-                            application.capture(log.agreedRelease()),
+                            application.capture(log.state().agreedRelease()),
                             null,
                             LogIndex.startingAfter(slot, agreedTimeMillis)));
         } catch (IOException | RuntimeException failed) {

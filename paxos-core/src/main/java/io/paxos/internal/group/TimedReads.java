@@ -57,7 +57,7 @@ final class TimedReads {
 
     /** Keeps the state after the last applied slot, if the application has a history. */
     void onApplied(LogApplier log) {
-        long commitMicros = log.commitMicros();
+        long commitMicros = log.state().commitMicros();
         if (historyMicros == 0 || commitMicros == 0) {
             return;
         }
@@ -82,18 +82,18 @@ final class TimedReads {
     /**
      * Implements {@link LogRules#runReadAtTime}.
      *
-     * @param stateSlot see {@link LogApplier#stateSlot}
+     * @param stateSlot see {@link io.paxos.internal.node.apply.AppliedState#stateSlot}
      */
     @Nullable
     DelayedRead run(ReadTask read, LogApplier log, long stateSlot) {
         long appliedSlot = log.applied();
-        long commitMicros = log.commitMicros();
+        long commitMicros = log.state().commitMicros();
         long micros = Objects.requireNonNull(read.time()).micros();
         ReadTask.Reader reader = read.reader();
         // A kept state could lack a write that was acknowledged before a linearizable read.
         Map.Entry<Long, Version> kept = read.isCurrent() ? null : history.floorEntry(micros);
         // The election of a group that this very read has woken must not make it too late.
-        long sinceMicros = read.isCurrent() ? log.changedMicros() : commitMicros;
+        long sinceMicros = read.isCurrent() ? log.state().changedMicros() : commitMicros;
         if (sinceMicros <= micros && stateSlot == appliedSlot) {
             List<List<Integer>> used = guard.runAt(reader::read);
             boolean isBlocked = isBlocked(read, used, presentLocks(), Long.MAX_VALUE);

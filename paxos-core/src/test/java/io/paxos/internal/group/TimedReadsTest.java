@@ -112,9 +112,12 @@ public class TimedReadsTest {
 
         byte[] sections = tables.encodeForChild(GroupRange.settled(1, new HashSlotRange(5, 5)));
         LogApplier child = Appliers.of(new Historic(), new SessionId(2, 1), 1);
-        child.beginOldCluster(log.tables().encodeForNewLog(sections), 0);
+        child.snapshots().beginOldCluster(log.state().tables().encodeForNewLog(sections), 0);
         Outcome outcome = new Outcome();
-        reads.run(outcome.taskAt(ReadTask.Kind.AT_LEAST, 150), child, child.stateSlot());
+        reads.run(
+                outcome.taskAt(ReadTask.Kind.AT_LEAST, 150),
+                child,
+                child.state().stateSlot());
 
         assertEquals("TIME_PASSED", outcome.text);
     }

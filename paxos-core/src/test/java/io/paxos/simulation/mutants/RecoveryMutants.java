@@ -30,7 +30,7 @@ final class RecoveryMutants {
                         .in("CurrentSlot", "application.hasUndone(emitted, thrown)", "number > 0")
                         .inRunsWithMistakes(),
                 Mutant.of("resume-repeats-slot", "C1", "a resumed slot applies its earlier commands again")
-                        .in("LogApplier", "if (resumed == null) {", "if (applied >= 0) {")
+                        .in("LogApplier", "if (resumed == null) {", "if (state.applied() >= 0) {")
                         .inRunsWithMistakes(),
                 Mutant.of("resume-drops-rest", "C1", "a resumed slot loses its later commands")
                         .in("CommandApplier", "applyFrom(commandIndex + 1, commands);", "")
@@ -65,7 +65,7 @@ final class RecoveryMutants {
                         .in("FailureMemory", "if (store.hasPromised(position)) {", "if (position == null) {")
                         .caughtBy("FailureKeeperTest#aPromisedCommandIsNotCalledAlsoAfterARestart", SCRIPTED),
                 Mutant.of("promise-too-late", "C1", "a member promises to leave a command that it has applied")
-                        .in("FailureMemory", "&& slot > log.stateSlot()", "")
+                        .in("FailureMemory", "&& slot > log.state().stateSlot()", "")
                         .caughtBy("FailureKeeperTest#aCommandThatIsAppliedGetsNoPromise", SCRIPTED),
                 Mutant.of("promise-ends-unread", "C1", "a member tries a command although the others have skipped it")
                         .in(

@@ -40,7 +40,7 @@ final class ReleaseMutants {
                                 .in(TABLES, "tables.agreedRelease = agreedRelease;", ""),
                         Mutant.of("old-replica-restores", "C9", "a replica that was rolled back loads a later snapshot")
                                 .in(
-                                        "LogApplier",
+                                        "StateSnapshots",
                                         "requireRelease(release, decoded.agreedRelease);",
                                         "requireRelease(release, 1);")
                                 .caughtBy(

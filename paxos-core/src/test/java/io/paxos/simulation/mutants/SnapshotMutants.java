@@ -6,7 +6,7 @@ import java.util.List;
 /** Bugs in taking, sending and installing snapshots, and in trimming the log. */
 final class SnapshotMutants {
 
-    private static final String APPLY = "LogApplier";
+    private static final String APPLY = "StateSnapshots";
     private static final String FETCH = "SnapshotFetch";
     private static final String LEARNER = "learner/Learner";
     private static final String SCHEDULE = "SnapshotSchedule";
@@ -78,7 +78,7 @@ final class SnapshotMutants {
                                 "learner/LearnerTest#valuesAfterAGapAreDeliveredWhenASnapshotClosesIt",
                                 "the next chosen value causes their delivery"),
                 Mutant.of("older-snapshot-installed", "R3", "a snapshot replaces a state that is newer")
-                        .in(APPLY, "boolean older = id.slot() <= applied;", "boolean older = false;")
+                        .in(APPLY, "boolean older = id.slot() <= state.applied();", "boolean older = false;")
                         .caughtBy(
                                 "LogApplierTest#anOlderSnapshotChangesNothing",
                                 "a node rarely applies beyond a snapshot while it fetches it"),
@@ -154,7 +154,7 @@ final class SnapshotMutants {
                                 "SessionTable.readFrom(in), NodeProcesses.readFrom(in)",
                                 "new SessionTable(), new NodeProcesses()"),
                 Mutant.of("agreed-time-not-in-the-snapshot", "R6", "a restore resets agreed time to 0")
-                        .in(APPLY, "agreedTimeMillis = slotTimeMillis;", "agreedTimeMillis = 0;")
+                        .in(APPLY, "true), slotTimeMillis);", "true), 0);")
                         .caughtBy(
                                 "LogApplierTest#aSnapshotHoldsTheSessionsAndTheAgreedTimeToo",
                                 "the supplied workloads do not use agreed time"),

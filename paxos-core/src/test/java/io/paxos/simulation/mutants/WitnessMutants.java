@@ -165,7 +165,7 @@ final class WitnessMutants {
                         .in("NodeClientGateway", "configuration.requireState();", "")
                         .caughtBy(NODES + "aWitnessServesNoClientAndNoBackup", "no simulated client uses the witness"),
                 Mutant.of("witness-snapshot-restored", "M15", "the snapshot of a witness founds an empty cluster")
-                        .in("LogApplier", "isWitness ? SnapshotMeta.WITNESS_CHAIN : chainValue()", "chainValue()")
+                        .in("StateSnapshots", "isWitness ? SnapshotMeta.WITNESS_CHAIN : chainValue()", "chainValue()")
                         .caughtBy(NODES + "theSnapshotFilesOfAWitnessAreNoBackup", "no run restores from a witness"),
                 Mutant.of("witness-floor-between-snapshots", "M15", "a new member cannot fetch the oldest slots")
                         .in("RetainedLog", "Math.min(slot, snapshotSlot)", "slot")

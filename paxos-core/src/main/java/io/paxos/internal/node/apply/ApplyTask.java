@@ -170,7 +170,7 @@ public sealed interface ApplyTask {
          */
         public ReadBatchResult readAll(LogApplier state, LongSupplier clock) {
             long appliedSlot = state.applied();
-            long stateSlot = state.stateSlot();
+            long stateSlot = state.state().stateSlot();
             LogRules rules = state.rules();
             List<ReadTask> readsToRepeat = new ArrayList<>();
             List<ReadBatchResult.HeldBack> heldBack = new ArrayList<>();

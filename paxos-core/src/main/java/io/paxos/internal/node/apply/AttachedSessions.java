@@ -22,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  * The sessions that receive their results through this node: its own session and those of connected clients. Used only
  * by the applying thread.
  */
-final class AttachedSessions {
+public final class AttachedSessions {
 
     /** Results of this total size are delivered at once. One batch can produce more results than fit into the heap. */
     private static final int UNDELIVERED_BYTES_MAX = 1 << 20;
 
     private final AttachedSession own;
+    private final AppliedState state;
     private final SkipTable skips;
     private final Map<SessionId, AttachedSession> clients = new LinkedHashMap<>();
 
@@ -55,8 +56,9 @@ final class AttachedSessions {
 
     private @Nullable AttachedSession cachedSession;
 
-    AttachedSessions(AttachedSession own, SkipTable skips) {
+    AttachedSessions(AttachedSession own, AppliedState state, SkipTable skips) {
         this.own = own;
+        this.state = state;
         this.skips = skips;
         this.cachedId = own.id;
         this.cachedSession = own;
@@ -71,14 +73,17 @@ final class AttachedSessions {
         return cachedSession;
     }
 
-    void put(AttachedSession session, SessionTable sessions) {
+    /** Sends the receiver the session's current state, and then all later outcomes. Replaces any earlier receiver. */
+    public void attach(SessionId id, long boot, SessionReceiver receiver) {
+        var session = new AttachedSession(id, boot, receiver);
         postponed.remove(clients.put(session.id, session));
         withoutOffer.add(session.id);
         resetCache();
-        session.reportState(sessions);
+        session.reportState(state.tables().sessions);
     }
 
-    void remove(SessionId id, SessionReceiver receiver) {
+    /** Detaches the receiver. Does nothing if another receiver has replaced it. */
+    public void detach(SessionId id, SessionReceiver receiver) {
         AttachedSession current = clients.get(id);
         if (current != null && current.receiver == receiver) {
             postponed.remove(clients.remove(id));
@@ -87,7 +92,7 @@ final class AttachedSessions {
         }
     }
 
-    boolean hasClients() {
+    public boolean hasClients() {
         return !clients.isEmpty();
     }
 
@@ -200,9 +205,9 @@ final class AttachedSessions {
     }
 
     /** Sends each receiver the state of its session, unless a rebuild has returned to an earlier one. */
-    void reportAll(SessionTable sessions) {
+    public void reportAll() {
         if (!skips.isRebuilding()) {
-            clients.values().forEach(session -> session.reportState(sessions));
+            clients.values().forEach(session -> session.reportState(state.tables().sessions));
         }
     }
 }

@@ -27,8 +27,9 @@ public final class LogRecording {
         }
         long agreedTimeMillis = log.agreedTimeMillis();
         builder.addBytes(events.endSlot());
-        if (hasEntries && batch.timestampMicros() < log.commitMicros()) {
-            builder.noteCommitTime(proposal.slot(), agreedTimeMillis, log.commitMicros());
+        if (hasEntries && batch.timestampMicros() < log.state().commitMicros()) {
+            builder.noteCommitTime(
+                    proposal.slot(), agreedTimeMillis, log.state().commitMicros());
         }
         builder.endSlot(proposal, agreedTimeMillis, hasEntries && batch.agreedTimeMillis() < agreedTimeMillis);
     }

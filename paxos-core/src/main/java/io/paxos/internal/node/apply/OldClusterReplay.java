@@ -32,20 +32,20 @@ public record OldClusterReplay(LogApplier log, SnapshotReader reader) {
 
     /** Replaces a state in memory, and continues after the snapshot's slot. */
     InstallResult restore() throws IOException {
-        log.beginOldCluster(reader.sessions(), reader.meta().agreedTimeMillis());
+        log.snapshots().beginOldCluster(reader.sessions(), reader.meta().agreedTimeMillis());
         if (reader.meta().stateSlot() > 0) {
             log.application().restore(reader.state());
         }
         SnapshotFiles.requireFullyRead(reader.id(), reader.readToEnd());
         applyLog(0, old -> {});
-        log.continueAfter(reader.id().slot(), reader.meta().chain());
-        log.reportSessions();
-        return log.installResult(reader.id(), false);
+        log.snapshots().continueAfter(reader.id().slot(), reader.meta().chain());
+        log.sessions().reportAll();
+        return log.snapshots().installResult(reader.id(), false);
     }
 
     /** Loads the base of the old cluster's store, and replays all its results. */
     public void replayStore(StoreBase base, ResultBatches results) throws IOException {
-        log.beginOldCluster(base.tables(), base.agreedTimeMillis());
+        log.snapshots().beginOldCluster(base.tables(), base.agreedTimeMillis());
         results.passSkipsTo(log.skips());
         for (long slot = base.slot() + 1; slot <= results.storeSlot(); slot++) {
             log.replayUnreported(withoutMembers(results.read(slot).results()), slot, results.lastTape());
@@ -54,7 +54,7 @@ public record OldClusterReplay(LogApplier log, SnapshotReader reader) {
 
     /** Applies the old log after a slot. Its slot numbers have gaps if the old cluster was itself restored. */
     public void applyLog(long afterSlot, Consumer<Proposal> onApplied) throws IOException {
-        ReplicatedTables tables = log.tables();
+        ReplicatedTables tables = log.state().tables();
         try {
             reader.readLog(new OldLogFilter(afterSlot, old -> {
                 RestoreMark mark = RestoreMark.decode(old.value());

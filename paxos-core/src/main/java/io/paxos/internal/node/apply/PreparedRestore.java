@@ -122,7 +122,9 @@ public final class PreparedRestore implements Runnable {
             }
             SnapshotMeta meta = state.reader().meta();
             byte[] sessions = state.reader().sessions();
-            return logApplier.restore(id(), meta.agreedTimeMillis(), meta.chain(), sessions, state.replace()::run);
+            return logApplier
+                    .snapshots()
+                    .restore(id(), meta.agreedTimeMillis(), meta.chain(), sessions, state.replace()::run);
         } finally {
             releaseIfUnused();
         }

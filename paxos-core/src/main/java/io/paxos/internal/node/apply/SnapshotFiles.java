@@ -184,8 +184,9 @@ public final class SnapshotFiles {
                 findSkipsInOldLog(id, logApplier);
                 return new OldClusterReplay(logApplier, reader).restore();
             }
-            InstallResult report =
-                    logApplier.restore(id, meta.agreedTimeMillis(), meta.chain(), reader.sessions(), reader.state());
+            InstallResult report = logApplier
+                    .snapshots()
+                    .restore(id, meta.agreedTimeMillis(), meta.chain(), reader.sessions(), reader.state());
             long left = report.skipped() ? 0 : reader.readToEnd();
             requireFullyRead(id, left);
             return report;

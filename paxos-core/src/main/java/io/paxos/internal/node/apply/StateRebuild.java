@@ -22,13 +22,13 @@ public record StateRebuild(LogApplier log) {
      * @param failed the slot that contains the command
      */
     public Command failedCommandIn(Proposal failed) {
-        Batch batch = log.interruptedBatch();
+        Batch batch = log.integrity().interruptedBatch();
         return (batch != null ? batch : Batch.decode(failed.value())).commands().get(log.commands.commandIndex());
     }
 
     /** Lets the next call of {@link LogApplier#apply} continue the failed slot, at the failed call. */
     public void resume() {
-        log.allowResume();
+        log.integrity().allowResume();
     }
 
     /** Records that the driver no longer counts the applied slots as a backlog. */
@@ -39,7 +39,7 @@ public record StateRebuild(LogApplier log) {
     /** Returns whether all further commands were certainly chosen after this process had started. */
     public boolean hasPassedOwnStart() {
         AttachedSession own = log.ownAttachment;
-        return own.boot == 1 || log.tables().sessions.bootOf(own.id) == own.boot;
+        return own.boot == 1 || log.state().tables().sessions.bootOf(own.id) == own.boot;
     }
 
     /**
@@ -53,7 +53,8 @@ public record StateRebuild(LogApplier log) {
         if (failed == null) {
             log.ownAttachment.takeResults(); // The snapshot's table has them.
         }
-        log.forgetAppliedSlots();
+        log.state().forgetAppliedSlots();
+        log.integrity().abandon();
     }
 
     /**

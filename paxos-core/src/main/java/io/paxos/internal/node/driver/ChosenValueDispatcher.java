@@ -179,7 +179,8 @@ final class ChosenValueDispatcher {
             long first = request.slots().first();
             outbox.send(
                     request.to(),
-                    new Message.CatchUpPage(request.nonce(), first, chosen, snapshots.saver().floor(), feed.knownChosen()));
+                    new Message.CatchUpPage(
+                            request.nonce(), first, chosen, snapshots.saver().floor(), feed.knownChosen()));
         }
     }
 

@@ -118,7 +118,7 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
         this.node = node;
         this.watchers = new Watchers<>(node);
         this.applier = applier;
-        this.logApplier = applier.state();
+        this.logApplier = applier.log();
         this.appliesQuickly = appliesQuickly;
         this.stop = stop;
         this.instruments = instruments;
@@ -153,11 +153,11 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
     }
 
     public boolean usesNewFormats() {
-        return logApplier.usesNewFormats();
+        return logApplier.state().usesNewFormats();
     }
 
     public int agreedRelease() {
-        return logApplier.agreedRelease();
+        return logApplier.state().agreedRelease();
     }
 
     public int release() {
@@ -165,7 +165,7 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
     }
 
     public SessionCensus sessionCensus() {
-        return logApplier.sessionCensus();
+        return logApplier.state().sessionCensus();
     }
 
     /** Returns the size of the session table as of the last applied slot. */
@@ -329,7 +329,10 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
         if (recordsLatency) {
             recordDuration(instruments.clock().nowNanos() - slotsStartNanos);
         }
-        instruments.onApplied(slotsStartNanos, logApplier.appliedCommands(), logApplier.lastCommandSlot());
+        instruments.onApplied(
+                slotsStartNanos,
+                logApplier.state().appliedCommands(),
+                logApplier.state().lastCommandSlot());
         publishProgress();
     }
 
@@ -378,7 +381,7 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
 
     private void publishProgress() {
         agreedTimeMillis = logApplier.agreedTimeMillis();
-        sessionCount = logApplier.sessionCount();
+        sessionCount = logApplier.state().sessionCount();
         if (!watchers.isEmpty()) {
             watchers.report(logApplier.applied());
         }

@@ -190,7 +190,7 @@ public final class NodeRuntime {
         shutdown.runAtEnd(volume::close);
         this.commands = new LocalCommands(
                 limiter, submissions, reads, callbacks, inbox, coreLock, stop, shutdown, instruments.commands());
-        this.inFlight = workers.tasks().applier().state().inFlight();
+        this.inFlight = workers.tasks().applier().log().inFlight();
         this.journalTasks = workers.tasks().journal();
         this.events = workers.tasks().snapshots().events();
         tasks().include(MonitoredTask.EVENTS, events::problems);

@@ -94,7 +94,7 @@ final class FailureKeeper {
     List<ApplyTask> afterSlots() {
         if (owesSessionStates) {
             owesSessionStates = false;
-            log.reportSessions();
+            log.sessions().reportAll();
         }
         return stage == Stage.VALID ? List.of() : endInterruption();
     }
@@ -152,7 +152,7 @@ final class FailureKeeper {
         owesSessionStates = true;
         rebuild.onBacklogDropped();
         Interruption failed = current();
-        long commitMicros = log.previousCommitMicros();
+        long commitMicros = log.state().previousCommitMicros();
         inbox.put(driver -> driver.onApplyFailed(failed.open, failed.exception, commitMicros));
     }
 
@@ -209,7 +209,7 @@ final class FailureKeeper {
             if (install.prepared() != null) {
                 install.prepared().cancel();
             }
-            var skipped = log.installResult(install.id(), true);
+            var skipped = log.snapshots().installResult(install.id(), true);
             inbox.put(driver -> driver.snapshotReceiver().onInstallFinished(skipped));
             return true;
         }

@@ -60,8 +60,9 @@ final class FailureMemory implements CallGuard {
         this.rebuild = new StateRebuild(log);
         this.isOnDisk = isOnDisk;
         this.store = FailureStore.open(directory);
-        this.progress = ProgressFile.open(directory, recovered.self(), recovered.boot(), log.stateSlot());
-        beforeSlot(log.stateSlot());
+        this.progress = ProgressFile.open(
+                directory, recovered.self(), recovered.boot(), log.state().stateSlot());
+        beforeSlot(log.state().stateSlot());
         this.atStart = store.content();
         this.beforeStart = store.failure();
         atStart.skips().forEach(log.skips()::add);
@@ -148,7 +149,7 @@ final class FailureMemory implements CallGuard {
         if (!failure.isReported()) {
             throw exception.withAdvice(adviceAfterStop(failure, lacksMemory(exception)));
         }
-        return new OpenFailure(failure, cause, log.history(), policy.isAutomatic(cause));
+        return new OpenFailure(failure, cause, log.state().history(), policy.isAutomatic(cause));
     }
 
     private boolean waitsAt(ApplyFailedException exception, Skip call) {
@@ -200,13 +201,13 @@ final class FailureMemory implements CallGuard {
         long slot = call.position().slot();
         ApplyFailure own = store.failure();
         boolean isPossible = policy != FailurePolicy.STOP
-                && slot > log.stateSlot()
-                && (own == null ? !log.isInterrupted() : slot > own.slot())
+                && slot > log.state().stateSlot()
+                && (own == null ? !log.integrity().isInterrupted() : slot > own.slot())
                 && store.promiseCount() < PROMISES_MAX;
         if (!isPossible || log.skips().contains(call)) {
             return null;
         }
-        store.putPromise(call, log.stateSlot());
+        store.putPromise(call, log.state().stateSlot());
         return isNew(call) ? FailureNotice.Kind.FAILED : FailureNotice.Kind.FAILED_IN_REPLAY;
     }
 
@@ -219,7 +220,7 @@ final class FailureMemory implements CallGuard {
 
     /** Completes the files for the next process. Nothing may be applied afterwards. */
     void close() throws IOException {
-        progress.close(log.isIntact() || isFailureRecorded);
+        progress.close(log.integrity().isIntact() || isFailureRecorded);
         store.close();
     }
 }

@@ -107,7 +107,7 @@ final class MemoryKeeper implements StateKeeper {
             if (!application.restoreInitial()) {
                 throw new RestartNeededException(failedSlot);
             }
-            logApplier.restoreInitialTables();
+            logApplier.snapshots().restoreInitialTables();
         }
         if (!newest.isNone()) {
             var unused = snapshots.restore(newest, null, logApplier);
@@ -149,7 +149,9 @@ final class MemoryKeeper implements StateKeeper {
             return;
         }
         try {
-            SnapshotContent content = isEarly ? logApplier.captureEarly() : logApplier.capture();
+            SnapshotContent content = isEarly
+                    ? logApplier.snapshots().captureEarly()
+                    : logApplier.snapshots().capture();
             owner.queue(new SnapshotTask.Write(take.founding(), content, take.early()));
         } catch (UnsupportedOperationException unsupported) {
             if (!isEarly) { // A state machine without snapshots is healthy until the log must be trimmed.

@@ -57,7 +57,7 @@ public final class NodeCore {
                 replica,
                 workers.recovered(),
                 workers.restored(),
-                workers.applier().state().release(),
+                workers.applier().log().release(),
                 options,
                 limiter,
                 ports,
@@ -70,29 +70,29 @@ public final class NodeCore {
         driver.failures().restore(applier.failureMemory.takeFileOfStart());
         driver.snapshotReceiver().resumeFrom(workers.partialSnapshot());
         driver.restoreCoveredSlot(
-                        workers.snapshots().files.store().floor(),
-                        workers.snapshots().logFiles().interval());
+                workers.snapshots().files.store().floor(),
+                workers.snapshots().logFiles().interval());
         driver.log()
                 .restore(
-                        workers.applier().state().recording().index(),
+                        workers.applier().log().recording().index(),
                         workers.snapshots().logFiles().holds());
     }
 
     /** Shares the clock, and lets a node without a host deliver its own messages. Call it before the first turn. */
     public void enter(NodeEnvironment environment) {
         commands = environment.ticks().commands();
-        driver.useTime(environment.time(), applier.state().rules()::pauseCommand);
-        applier.state().useClock(environment.time().clock());
+        driver.useTime(environment.time(), applier.log().rules()::pauseCommand);
+        applier.log().state().useClock(environment.time().clock());
         driver.agreement()
                 .connect(
-                        applier.state()::agreedRelease,
+                        applier.log().state()::agreedRelease,
                         environment.limits()::shareAgreedRelease,
                         environment.releases());
-        driver.formats().connect(applier.state()::usesNewFormats, environment.hasPlacementSwitched());
-        if (applier.state().application().keepsOldSnapshotFormats()) {
+        driver.formats().connect(applier.log().state()::usesNewFormats, environment.hasPlacementSwitched());
+        if (applier.log().application().keepsOldSnapshotFormats()) {
             driver.agreement().requireRise();
         }
-        driver.agreement().searchIfNeeded(applier.state().usedRelease());
+        driver.agreement().searchIfNeeded(applier.log().usedRelease());
         if (environment.isAlone()) {
             applier.deliverAloneUpTo(commandBytesMax);
             driver.comparison().setPauseMillis(StateComparison.PAUSE_MILLIS);

@@ -227,8 +227,8 @@ public final class SnapshotTasks {
         try {
             SnapshotFiles.Piece piece = readPiece(read, memory);
             if (pieces.tryHold(memory)) {
-                inbox.put(driver ->
-                        pieces.consume(memory, () -> driver.snapshotProvider().onPieceRead(read, piece.id(), piece.bytes())));
+                inbox.put(driver -> pieces.consume(
+                        memory, () -> driver.snapshotProvider().onPieceRead(read, piece.id(), piece.bytes())));
             }
         } finally {
             if (memory != null) {

@@ -52,7 +52,7 @@ final class StateHasher {
     // ---- the applying thread --------------------------------------------------------------------------------
 
     void begin(ApplyTask.Hash task) {
-        if (log.applied() != task.slot() || log.stateSlot() != task.slot()) { // A snapshot or a store is ahead.
+        if (log.applied() != task.slot() || log.state().stateSlot() != task.slot()) { // A snapshot or a store is ahead.
             inbox.put(driver -> driver.comparison().onHashed(null));
             return;
         }
@@ -61,7 +61,7 @@ final class StateHasher {
         ResultsHash results = log.resultsHash();
         boolean omitsResults = digest.isPresent() || results.isInherited();
         var known = new Known(task, log.release(), digest, omitsResults ? OptionalLong.empty() : results.value());
-        var version = new Version(log.stateChanges(), log.agreedRelease());
+        var version = new Version(log.state().stateChanges(), log.state().agreedRelease());
         Encoding earlier = last;
         if (digest.isPresent() || !task.mayCapture()) {
             answer(known, null, clockMillis.getAsLong() - startMillis);

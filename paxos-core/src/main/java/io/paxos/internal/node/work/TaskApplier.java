@@ -143,8 +143,8 @@ public final class TaskApplier {
         this.clockMillis = clockMillis;
     }
 
-    /** Returns the applied state. Only the applying thread may use it, unless a method allows others. */
-    public LogApplier state() {
+    /** Returns the applier of slots. Only the applying thread may use it, unless a method allows others. */
+    public LogApplier log() {
         return logApplier;
     }
 
@@ -171,7 +171,7 @@ public final class TaskApplier {
 
     /** Returns whether readers of the log, or remote clients, follow the slots of this node. */
     public boolean hasReceivers() {
-        return reportsAtOnce || logApplier.hasAttachedClients();
+        return reportsAtOnce || logApplier.sessions().hasClients();
     }
 
     /**
@@ -214,7 +214,9 @@ public final class TaskApplier {
             }
             ApplyTask.Install install = snapshots.queuedInstall;
             // A restore must not block an event loop.
-            if (install != null && !owner.runsCoreNext() && !logApplier.isInterrupted()) {
+            if (install != null
+                    && !owner.runsCoreNext()
+                    && !logApplier.integrity().isInterrupted()) {
                 runTask(install, owner);
                 owner.afterTask();
                 overtaking = install;
@@ -226,7 +228,7 @@ public final class TaskApplier {
             owner.beforeSlots(chunk);
             failureMemory.beforeSlot(chunk.get(chunk.size() - 1).slot());
             long beganMillis = clockMillis.getAsLong();
-            long commandsBefore = logApplier.appliedCommands();
+            long commandsBefore = logApplier.state().appliedCommands();
             AppliedReport report;
             try {
                 report = applyOrFail(chunk);
@@ -264,7 +266,7 @@ public final class TaskApplier {
     }
 
     private DriverInput inputOf(AppliedReport report, long commandsBefore, long beganMillis) {
-        long commands = logApplier.appliedCommands() - commandsBefore;
+        long commands = logApplier.state().appliedCommands() - commandsBefore;
         long millis = clockMillis.getAsLong() - beganMillis;
         return driver -> {
             driver.snapshots().onExecuted(commands, millis);
@@ -292,7 +294,7 @@ public final class TaskApplier {
     private void deliverAlone() {
         byte[] payload = logApplier.rules().nextDelivery(loneCommandBytesMax);
         if (payload != null) {
-            int required = logApplier.release() > logApplier.agreedRelease() ? requiredReleaseOf(payload) : 0;
+            int required = logApplier.release() > logApplier.state().agreedRelease() ? requiredReleaseOf(payload) : 0;
             inbox.put(driver -> driver.submitDelivery(payload, required, logApplier.rules()));
         }
     }
@@ -374,13 +376,13 @@ public final class TaskApplier {
             owner.afterCall();
         } else if (task instanceof ApplyTask.Attach attach) {
             owner.beforeCall("a lookup of results");
-            logApplier.attach(attach.session(), attach.boot(), attach.receiver());
+            logApplier.sessions().attach(attach.session(), attach.boot(), attach.receiver());
             owner.afterCall();
         } else if (task instanceof ApplyTask.Detach detach) {
-            logApplier.detach(detach.session(), detach.receiver());
+            logApplier.sessions().detach(detach.session(), detach.receiver());
         } else if (task instanceof ApplyTask.StatusLookup lookup) {
             owner.beforeCall("a lookup of results");
-            CommandStatus status = logApplier.statusOf(lookup.session(), lookup.boot(), lookup.sequence());
+            CommandStatus status = logApplier.state().statusOf(lookup.session(), lookup.boot(), lookup.sequence());
             owner.afterCall();
             inbox.put(driver -> driver.completeLookup(lookup.id(), status));
         } else {

@@ -146,9 +146,9 @@ public final class KeyHistories {
         if (!checksByCommand.containsKey(command.number())) {
             return entry;
         }
-        slotTimesByCommand.put(command.number(), log.commitMicros());
+        slotTimesByCommand.put(command.number(), log.state().commitMicros());
         return new Entry(entry.position(), log.agreedTimeMillis(), entry.session(), entry.command(), entry.events())
-                .withCommitTime(CommitTimes.toInstant(log.commitMicros()));
+                .withCommitTime(CommitTimes.toInstant(log.state().commitMicros()));
     }
 
     void onApplied(ClusterId group, KeyedCommand command, int countBefore, Entry entry) {

@@ -101,7 +101,7 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
             node.start();
             return;
         }
-        long commandsBefore = applier.state().appliedCommands();
+        long commandsBefore = applier.log().state().appliedCommands();
         try {
             applier.run(takeBatch(), this);
         } catch (IOException unreadable) {
@@ -133,7 +133,7 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
         if (hardware == null) {
             endBatch();
         } else {
-            long micros = hardware.applyMicros(applier.state().appliedCommands() - commandsBefore);
+            long micros = hardware.applyMicros(applier.log().state().appliedCommands() - commandsBefore);
             cluster.scheduler().after(micros, this::endBatch);
         }
     }
@@ -202,12 +202,12 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
     public void afterSlots(AppliedReport report) {
         application.onReported(report.slot());
         application.checkMembers(report.slot(), report.members());
-        cluster.upgrades().onApplied(applier.state().agreedRelease());
+        cluster.upgrades().onApplied(applier.log().state().agreedRelease());
     }
 
     @Override
     public void afterRewind() {
-        application.recordRestore(applier.state().restorePoint(0));
+        application.recordRestore(applier.log().snapshots().restorePoint(0));
     }
 
     @Override

@@ -154,7 +154,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         Application machine = machineOf(node, cluster, application);
         this.rules = rulesOf(machine, cluster);
         this.workers = assemble(node, cluster, journal, machine, rules, this::enqueue, snapshots);
-        application.follow(workers.applier().state());
+        application.follow(workers.applier().log());
         if (workers.restored().slot() >= Math.max(1, recovered.floor())) {
             application.recordRestore(workers.restored());
         }
@@ -394,11 +394,11 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
     }
 
     public long appliedSlot() {
-        return workers.applier().state().applied();
+        return workers.applier().log().applied();
     }
 
     public long lastCommandSlot() {
-        return workers.applier().state().lastCommandSlot();
+        return workers.applier().log().state().lastCommandSlot();
     }
 
     public EventLog events() {
@@ -512,7 +512,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
     }
 
     public long agreedTimeMillis() {
-        return workers.applier().state().agreedTimeMillis();
+        return workers.applier().log().agreedTimeMillis();
     }
 
     /** Starts a read. It completes once, even if the process ends. */
@@ -525,7 +525,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         readers.add(caller);
         caller.bindTo(query -> {
             exchange().reads().name(keys);
-            workers.applier().state().inFlight().dependOn(keys);
+            workers.applier().log().inFlight().dependOn(keys);
             if (ranges().refusalOf(keys) != null) {
                 throw new IllegalStateException("a split has taken a key");
             }
@@ -600,7 +600,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
     }
 
     public boolean usesNewFormats() {
-        return workers.applier().state().usesNewFormats();
+        return workers.applier().log().state().usesNewFormats();
     }
 
     public RangeKeeper ranges() {

@@ -18,7 +18,7 @@ public final class Appliers {
 
     /** Lets the log continue after a slot with this commit time, without applying anything. */
     public static void skipTo(LogApplier log, long slot, long commitMicros) {
-        log.tables().commitMicros = commitMicros;
-        log.continueAfter(slot, 0);
+        log.state().tables().commitMicros = commitMicros;
+        log.snapshots().continueAfter(slot, 0);
     }
 }

@@ -92,7 +92,8 @@ class CommitTimeApplierTest {
         leader.apply(log);
         apply(leader, 200, 300);
         var state = new DataInputStream(InputStream.nullInputStream());
-        lagging.restore(new SnapshotId(3, 1, 0), 0, 0, leader.encodeTables(), state);
+        lagging.snapshots()
+                .restore(new SnapshotId(3, 1, 0), 0, 0, leader.snapshots().encodeTables(), state);
 
         var outcome = new TimedReadsTest.Outcome();
         lagging.rules().runReadAtTime(outcome.taskAt(ReadTask.Kind.AT_LEAST, 250), lagging);
@@ -104,14 +105,15 @@ class CommitTimeApplierTest {
     void aSnapshotCarriesTheTimeAndOneWithoutItKeepsItsFormat() throws IOException {
         LogApplier first = newApplier();
         apply(first, 0, 0);
-        assertEquals(-2, ByteBuffer.wrap(first.encodeTables()).getInt());
+        assertEquals(-2, ByteBuffer.wrap(first.snapshots().encodeTables()).getInt());
         apply(first, 0x0102);
-        byte[] tables = first.encodeTables();
+        byte[] tables = first.snapshots().encodeTables();
         assertEquals("fffffff80000000000000102", HexFormat.of().formatHex(tables, 0, 12));
         assertTrue(HexFormat.of().formatHex(log.get(2).value().bytes()).matches("0002.*0000000000000102"));
 
         LogApplier second = newApplier();
-        second.restore(new SnapshotId(3, 1, 0), 0, 0, tables, new DataInputStream(InputStream.nullInputStream()));
+        second.snapshots()
+                .restore(new SnapshotId(3, 1, 0), 0, 0, tables, new DataInputStream(InputStream.nullInputStream()));
         apply(second, 7);
 
         assertEquals(List.of(0L, 0x0102L, 0x0103L), applied);

@@ -44,7 +44,7 @@ final class DeferralOfferTest implements SessionReceiver {
         var rules = new GroupRules(application, new ClusterId("bank.g2of2"), ExchangeLimits.STANDARD);
         log = new LogApplier(application, rules, OWN, 1, Long.MAX_VALUE);
         apply(new Command(Command.Kind.SESSION_OPEN, OWN, 1, 1, 0, new byte[0]));
-        log.attach(CLIENT, 1, this);
+        log.sessions().attach(CLIENT, 1, this);
     }
 
     @Override
@@ -119,14 +119,14 @@ final class DeferralOfferTest implements SessionReceiver {
 
     @Test
     void aDetachedSessionGetsNoOffer() {
-        log.detach(CLIENT, this);
+        log.sessions().detach(CLIENT, this);
         assertEquals(List.of(), apply(opening(), request(Step.LOCK, 2)));
     }
 
     @Test
     void aWaitingSessionResumesAfterTheLockDespiteAnOffer() {
         apply(opening(), request(Step.LOCK, 2));
-        log.attach(CLIENT, 1, this);
+        log.sessions().attach(CLIENT, 1, this);
 
         assertEquals(List.of("offer"), apply(new Command(Command.Kind.COMMAND, CLIENT, 1, 2, 2, PAYLOAD)));
         assertEquals(List.of("gap 1", "gap 2"), apply(request(Step.COMMIT, 2)));

@@ -78,7 +78,7 @@ class LogApplierTest {
         List<List<Long>> deliveries = new ArrayList<>();
         LogApplier large = Appliers.of(entry -> new byte[512 << 10], OWN, BOOT);
         large.apply(List.of(slot(1, 0, open(OTHER, 1))));
-        large.attach(OTHER, 1, new SessionReceiver() {
+        large.sessions().attach(OTHER, 1, new SessionReceiver() {
             @Override
             public void attached(long nextSequence, List<SessionResult> cached) {}
 
@@ -115,7 +115,7 @@ class LogApplierTest {
         };
         LogApplier log = Appliers.of(sender, OWN, BOOT);
         log.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2))));
-        return log.chainValue();
+        return log.snapshots().chainValue();
     }
 
     @Test
@@ -124,7 +124,7 @@ class LogApplierTest {
         assertEquals(1, report.results().get(0).sequence());
         assertEquals(List.of("", "r2"), texts(report.results()));
         assertEquals(List.of("2"), applied());
-        assertEquals(1, sequence.appliedCommands());
+        assertEquals(1, sequence.state().appliedCommands());
     }
 
     @Test
@@ -288,12 +288,13 @@ class LogApplierTest {
     }
 
     private static InstallResult restored(LogApplier into, SnapshotContent from) throws IOException {
-        return into.restore(
-                new SnapshotId(from.slot(), 500, 7),
-                from.agreedTimeMillis(),
-                from.chain(),
-                from.sessions(),
-                new DataInputStream(new ByteArrayInputStream(written(from))));
+        return into.snapshots()
+                .restore(
+                        new SnapshotId(from.slot(), 500, 7),
+                        from.agreedTimeMillis(),
+                        from.chain(),
+                        from.sessions(),
+                        new DataInputStream(new ByteArrayInputStream(written(from))));
     }
 
     /** The slot after the snapshot contains a retry of command 3. Without the sessions, it would be applied twice. */
@@ -302,7 +303,7 @@ class LogApplierTest {
         Keeping first = new Keeping();
         LogApplier captured = Appliers.of(first, OTHER, 1);
         captured.apply(List.of(slot(1, 500, open(OWN, BOOT), command(2)), slot(2, 400, command(3))));
-        SnapshotContent capture = captured.capture();
+        SnapshotContent capture = captured.snapshots().capture();
         captured.apply(List.of(slot(3, 600, command(4))));
 
         Keeping second = new Keeping();
@@ -323,13 +324,13 @@ class LogApplierTest {
         Keeping first = new Keeping();
         LogApplier one = Appliers.of(first, OWN, BOOT);
         one.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2))));
-        SnapshotContent old = one.capture();
+        SnapshotContent old = one.snapshots().capture();
         one.apply(List.of(slot(2, 0, command(3))));
         InstallResult report = restored(one, old);
         assertTrue(report.skipped());
         assertEquals(List.of("2@0", "3@0"), first.kept);
         assertEquals(2, one.applied());
-        SnapshotContent same = one.capture();
+        SnapshotContent same = one.snapshots().capture();
         assertTrue(restored(one, same).skipped(), "a snapshot of the applied slot is also skipped");
     }
 
@@ -338,16 +339,15 @@ class LogApplierTest {
         LogApplier one = Appliers.of(new Keeping(), OWN, BOOT);
         one.apply(List.of(slot(1, 0, open(OWN, BOOT)), slot(2, 0, command(2))));
         LogApplier into = Appliers.of(new Keeping(), OWN, BOOT);
-        restored(into, one.capture());
+        restored(into, one.snapshots().capture());
         assertThrows(IllegalStateException.class, () -> into.apply(List.of(slot(2, 0, command(2)))));
     }
 
     @Test
     void aSnapshotThatCannotBeReadEndsApplying() {
         LogApplier into = Appliers.of(new Keeping(), OWN, BOOT);
-        assertThrows(
-                IOException.class,
-                () -> into.restore(
+        assertThrows(IOException.class, () -> into.snapshots()
+                .restore(
                         new SnapshotId(9, 500, 7),
                         0,
                         0,
@@ -361,7 +361,8 @@ class LogApplierTest {
         LogApplier one = Appliers.of(new Keeping(), OTHER, 1);
         one.apply(List.of(slot(1, 0, open(OWN, BOOT + 1))));
         assertTrue(
-                restored(Appliers.of(new Keeping(), OWN, BOOT), one.capture()).superseded());
+                restored(Appliers.of(new Keeping(), OWN, BOOT), one.snapshots().capture())
+                        .superseded());
     }
 
     @Test
@@ -371,7 +372,8 @@ class LogApplierTest {
                 slot(1, 0, new Command(Kind.SESSION_OPEN, OWN, BOOT, 1, 0, NodeProcesses.openingPayloadOf(42)))));
         assertEquals(
                 42,
-                restored(Appliers.of(new Keeping(), OWN, BOOT), one.capture()).ownProcessId());
+                restored(Appliers.of(new Keeping(), OWN, BOOT), one.snapshots().capture())
+                        .ownProcessId());
     }
 
     @Test
@@ -379,7 +381,7 @@ class LogApplierTest {
         LogApplier original = Appliers.of(new Keeping(), OTHER, 1, 2);
         original.apply(List.of(slot(1, 0, open(OWN, BOOT), command(2))));
         LogApplier copy = Appliers.of(new Keeping(), OWN, BOOT, 2);
-        restored(copy, original.capture());
+        restored(copy, original.snapshots().capture());
         List<Proposal> rest = List.of(slot(2, 0, command(3)), slot(3, 0, command(4)), slot(4, 0, command(5)));
         StateDigest complete = original.apply(rest).digests().get(1);
         OptionalLong none = OptionalLong.empty();

@@ -118,19 +118,24 @@ class MemberTableTest {
                 ofA(Command.Kind.SESSION_OPEN, 1, new byte[0]),
                 address(2, A, "a:1", ""),
                 MembershipCommands.change(membership(2, B))));
-        assertEquals(-2, ByteBuffer.wrap(applier.capture().sessions()).getInt());
+        assertEquals(
+                -2, ByteBuffer.wrap(applier.snapshots().capture().sessions()).getInt());
         apply(MembershipCommands.featureLevel(1));
         assertEquals(
-                1, MemberTableCodec.read(applier.capture().sessions()).history().featureLevel());
+                1,
+                MemberTableCodec.read(applier.snapshots().capture().sessions())
+                        .history()
+                        .featureLevel());
     }
 
     @Test
     void snapshotKeepsAChangeThatIsNotInForceYet() throws IOException {
         MemberTable table = beginMoveToB();
-        byte[] stored = applier.capture().sessions();
+        byte[] stored = applier.snapshots().capture().sessions();
         assertArrayEquals(SAMPLE, Arrays.copyOf(stored, SAMPLE.length));
 
         MemberTable restored = newApplier()
+                .snapshots()
                 .restore(new SnapshotId(4, 500, 7), 0, 0, stored, input(new byte[0]))
                 .restored()
                 .members();
@@ -177,12 +182,12 @@ class MemberTableTest {
         apply(command, Command.noOp(), Command.noOp());
         assertEquals(
                 SessionResult.Status.APPLIED,
-                applier.statusOf(command.session(), 1, 3).result().status());
+                applier.state().statusOf(command.session(), 1, 3).result().status());
         apply(MembershipCommands.complete(2), command);
         assertEquals(
                 SessionResult.Status.RESULT_GONE,
-                applier.statusOf(command.session(), 1, 3).result().status());
-        assertEquals(1, applier.appliedCommands());
+                applier.state().statusOf(command.session(), 1, 3).result().status());
+        assertEquals(1, applier.state().appliedCommands());
     }
 
     @Test

@@ -99,7 +99,7 @@ class PreparedRestoreTest {
         LogApplier writing = Appliers.of(source, SessionId.ofNode(SELF), 1);
         writing.apply(slotsUpTo(10));
         SnapshotFiles sourceFiles = new SnapshotFiles(SnapshotStore.open(new MemoryStorage()));
-        id = sourceFiles.write(FOUNDING, writing.capture(), WriteThrottle.NONE);
+        id = sourceFiles.write(FOUNDING, writing.snapshots().capture(), WriteThrottle.NONE);
         file = SnapshotPieces.read(sourceFiles.store(), id, 0, (int) id.bytes());
         files = new SnapshotFiles(SnapshotStore.open(new MemoryStorage()));
     }
@@ -228,7 +228,7 @@ class PreparedRestoreTest {
         SnapshotMeta meta =
                 new SnapshotMeta(FOUNDING.id(), FOUNDING.membership(), 10, 0, 0, null, null, 4, 0, FoundingId.NONE);
         SnapshotStore source = SnapshotStore.open(new MemoryStorage());
-        try (SnapshotWriter writer = source.create(meta, logApplier.encodeTables())) {
+        try (SnapshotWriter writer = source.create(meta, logApplier.snapshots().encodeTables())) {
             writer.state().write(sourceState);
             id = writer.finish();
         }

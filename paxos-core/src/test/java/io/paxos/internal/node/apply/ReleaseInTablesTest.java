@@ -75,22 +75,25 @@ class ReleaseInTablesTest {
 
     @Test
     void theTablesCarryTheReleaseAndAnOlderReplicaRefusesThem() throws IOException {
-        byte[] tables = apply(replicaOf(3), "00000003").encodeTables();
+        byte[] tables = apply(replicaOf(3), "00000003").snapshots().encodeTables();
         LogApplier restored = replicaOf(4);
 
-        restored.beginOldCluster(tables, 0);
+        restored.snapshots().beginOldCluster(tables, 0);
 
         assertEquals(SECTION, HexFormat.of().formatHex(tables, 0, 8));
-        assertEquals(3, restored.agreedRelease());
-        assertThrows(AgreedReleaseException.class, () -> replicaOf(2).beginOldCluster(tables, 0));
+        assertEquals(3, restored.state().agreedRelease());
+        assertThrows(
+                AgreedReleaseException.class, () -> replicaOf(2).snapshots().beginOldCluster(tables, 0));
     }
 
     @Test
     void theChildOfASplitInheritsTheRelease() throws IOException {
         LogApplier child = replicaOf(3);
 
-        child.beginOldCluster(apply(replicaOf(3), "00000003").tables().encodeForNewLog(new byte[0]), 0);
+        child.snapshots()
+                .beginOldCluster(
+                        apply(replicaOf(3), "00000003").state().tables().encodeForNewLog(new byte[0]), 0);
 
-        assertEquals(3, child.agreedRelease());
+        assertEquals(3, child.state().agreedRelease());
     }
 }

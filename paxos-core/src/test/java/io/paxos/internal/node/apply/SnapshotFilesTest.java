@@ -88,8 +88,8 @@ class SnapshotFilesTest {
         SnapshotFiles files = files();
         for (long slot : slots) {
             writing.apply(slots(writing.applied() + 1, slot));
-            files.write(founding, writing.capture(), WriteThrottle.NONE);
-            chain = writing.capture().chain();
+            files.write(founding, writing.snapshots().capture(), WriteThrottle.NONE);
+            chain = writing.snapshots().capture().chain();
         }
         return files;
     }
@@ -120,7 +120,7 @@ class SnapshotFilesTest {
         logApplier.apply(slots(1, 9));
         InstallResult replaced = files.restore(files.newest(), FOUNDING.id(), logApplier);
         assertFalse(replaced.skipped());
-        assertEquals(chain, logApplier.capture().chain());
+        assertEquals(chain, logApplier.snapshots().capture().chain());
         assertEquals(10, logApplier.applied());
     }
 
@@ -132,7 +132,7 @@ class SnapshotFilesTest {
         List<SnapshotId> written = new ArrayList<>();
         for (long slot = 10; slot <= 50; slot += 10) {
             writing.apply(slots(writing.applied() + 1, slot));
-            written.add(files.write(FOUNDING, writing.capture(), WriteThrottle.NONE));
+            written.add(files.write(FOUNDING, writing.snapshots().capture(), WriteThrottle.NONE));
             if (slot == 20) {
                 files.hold(written.get(0));
             }

@@ -93,7 +93,7 @@ class SwitchedLogTest {
 
     private LogApplier restoredFrom(byte[] tables) throws IOException {
         LogApplier log = newLog();
-        log.restore(new SnapshotId(1, 500, 7), 1_000, 0, tables, () -> {});
+        log.snapshots().restore(new SnapshotId(1, 500, 7), 1_000, 0, tables, () -> {});
         return log;
     }
 
@@ -105,11 +105,11 @@ class SwitchedLogTest {
             byte[] cause = apply(log, OLD, command(text)).results().get(0).result();
             assertEquals(EventOverflow.INCOMPLETE, EventOverflow.decode(cause), text);
         }
-        assertFalse(log.usesNewFormats());
+        assertFalse(log.state().usesNewFormats());
         apply(log, NEW, command("good"));
 
         assertEquals(List.of("debit", "debit", "debit", "debit", "credit"), changes);
-        assertTrue(log.usesNewFormats());
+        assertTrue(log.state().usesNewFormats());
     }
 
     @Test
@@ -136,24 +136,27 @@ class SwitchedLogTest {
             LogApplier log = openedLog(NEW);
 
             assertFalse(failureOf(log, NEW, text).keepsState(), text);
-            assertFalse(log.isInterrupted(), text);
+            assertFalse(log.integrity().isInterrupted(), text);
         }
     }
 
     @Test
     void aSnapshotKeepsTheSwitch() throws IOException {
-        LogApplier restored = restoredFrom(openedLog(NEW).encodeTables());
+        LogApplier restored = restoredFrom(openedLog(NEW).snapshots().encodeTables());
 
-        assertTrue(restored.usesNewFormats());
+        assertTrue(restored.state().usesNewFormats());
         assertEquals(Cause.OVER_LIMIT, failureOf(restored, OLD, "emoji"));
-        assertFalse(restoredFrom(openedLog(OLD).encodeTables()).usesNewFormats());
+        assertFalse(
+                restoredFrom(openedLog(OLD).snapshots().encodeTables()).state().usesNewFormats());
     }
 
     @Test
     void theChildOfASplitInheritsTheSwitch() throws IOException {
-        assertTrue(restoredFrom(openedLog(NEW).tables().encodeForNewLog(new byte[0]))
+        assertTrue(restoredFrom(openedLog(NEW).state().tables().encodeForNewLog(new byte[0]))
+                .state()
                 .usesNewFormats());
-        assertFalse(restoredFrom(openedLog(OLD).tables().encodeForNewLog(new byte[0]))
+        assertFalse(restoredFrom(openedLog(OLD).state().tables().encodeForNewLog(new byte[0]))
+                .state()
                 .usesNewFormats());
     }
 
@@ -165,13 +168,13 @@ class SwitchedLogTest {
         changes.clear();
 
         new StateRebuild(log).abandonState(null);
-        log.restoreInitialTables();
+        log.snapshots().restoreInitialTables();
         lastSequence = 1;
         apply(log, OLD, new Command(Command.Kind.SESSION_OPEN, OWN, 1, 1, 0, new byte[0]));
         apply(log, OLD, command("emoji"));
 
         assertEquals(List.of("debit"), changes);
-        assertTrue(log.usesNewFormats());
+        assertTrue(log.state().usesNewFormats());
     }
 
     @Test
@@ -183,8 +186,8 @@ class SwitchedLogTest {
         log.apply(List.of(new Proposal(1, new Ballot(1, SELF), batch)));
 
         assertEquals(batch, new Batch(0, 1_000, NEW, List.of(Command.noOp())).encode());
-        assertArrayEquals(tables, log.encodeTables());
-        assertTrue(restoredFrom(tables).usesNewFormats());
+        assertArrayEquals(tables, log.snapshots().encodeTables());
+        assertTrue(restoredFrom(tables).state().usesNewFormats());
     }
 
     @Test

@@ -180,14 +180,14 @@ class TrialPositionsTest {
     @Test
     void aSecondTrialThatPassesDoesNotChangeTheHash() {
         lockAndCommit("plain 0");
-        long hash = log.chainValue();
+        long hash = log.snapshots().chainValue();
         log = start();
         isLogging = true;
 
         lockAndCommit("plain 0");
 
         assertEquals(3, trials);
-        assertEquals(hash, log.chainValue());
+        assertEquals(hash, log.snapshots().chainValue());
     }
 
     @Test

@@ -28,7 +28,7 @@ class FormatSwitchTest {
                 ? FrameFormat.NEW_FORMATS_VERSION - 1
                 : FrameFormat.NEW_FORMATS_VERSION;
         node.reachable = peer -> !cluster.down.contains(peer.number());
-        node.driver.formats().connect(node.apply::usesNewFormats, null);
+        node.driver.formats().connect(node.apply.state()::usesNewFormats, null);
     }
 
     private boolean isOld(NodeId node) {
@@ -36,7 +36,9 @@ class FormatSwitchTest {
     }
 
     private List<Boolean> switched() {
-        return cluster.nodes.stream().map(node -> node.apply.usesNewFormats()).toList();
+        return cluster.nodes.stream()
+                .map(node -> node.apply.state().usesNewFormats())
+                .toList();
     }
 
     /** Starts a cluster in which n3 is old, and n1 or n2 leads. Only those two report their settings. */
@@ -140,7 +142,7 @@ class FormatSwitchTest {
     void aGroupSwitchesWithItsFirstCommandAfterThePlacement() {
         var hasPlacementSwitched = new AtomicBoolean();
         for (TurnedNode node : cluster.nodes) {
-            node.driver.formats().connect(node.apply::usesNewFormats, hasPlacementSwitched::get);
+            node.driver.formats().connect(node.apply.state()::usesNewFormats, hasPlacementSwitched::get);
         }
         TurnedNode leader = cluster.settle();
         leader.submit("a", 1_000);

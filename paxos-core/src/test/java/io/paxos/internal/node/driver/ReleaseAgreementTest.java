@@ -45,14 +45,16 @@ class ReleaseAgreementTest {
         node.driver
                 .agreement()
                 .connect(
-                        node.apply::agreedRelease,
+                        node.apply.state()::agreedRelease,
                         release -> release,
                         memories.computeIfAbsent(number, key -> new ReleaseMemory()));
     }
 
     private List<Integer> agreedAfterAWhile() {
         cluster.run(5_000);
-        return cluster.nodes.stream().map(node -> node.apply.agreedRelease()).toList();
+        return cluster.nodes.stream()
+                .map(node -> node.apply.state().agreedRelease())
+                .toList();
     }
 
     private CommandOutcome outcomeOfCommandOf(int release) {

@@ -182,7 +182,7 @@ public final class TurnedNode implements IdealLinkPorts {
         var seeds = new NodeSeeds(new FoundingId(6 + recovered.boot(), seed), seed, seed);
         this.core = new NodeCore(workers, plan, mode, options, limiter, this, seeds);
         this.driver = core.driver();
-        driver.agreement().connect(apply::agreedRelease, agreed -> agreed, new ReleaseMemory());
+        driver.agreement().connect(apply.state()::agreedRelease, agreed -> agreed, new ReleaseMemory());
     }
 
     /** The workers report at once. The driver assumes the given restore point, although no snapshot exists. */

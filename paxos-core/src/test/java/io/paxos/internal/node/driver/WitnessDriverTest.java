@@ -142,7 +142,8 @@ class WitnessDriverTest {
         cluster.run(5_000);
 
         assertEquals(
-                List.of(a.self, w.self), w.apply.capture().history().current().voters());
+                List.of(a.self, w.self),
+                w.apply.snapshots().capture().history().current().voters());
     }
 
     @Test

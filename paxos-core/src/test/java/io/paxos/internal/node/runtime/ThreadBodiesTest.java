@@ -58,7 +58,7 @@ class ThreadBodiesTest {
         List<DriverInput> delivered = new ArrayList<>();
         inbox.setCoreLock(new CoreLock(inbox, stop, mayWait -> delivered.addAll(inbox.poll()), () -> {}));
         var applier = new TaskApplier(
-                node.workers.applier().state(), node.workers.snapshots(), node.workers.recovered(), inbox, () -> 0);
+                node.workers.applier().log(), node.workers.snapshots(), node.workers.recovered(), inbox, () -> 0);
         var worker = new ApplyWorker("n1", applier, false, 0, stop, instruments);
         worker.watchApplied(slot -> {
             if (slot == 2) {

@@ -169,11 +169,11 @@ class FailureKeeperTest implements Application, TaskApplier.Owner {
         failing = new Position(3, 0);
         applier.failureMemory.use(FailurePolicy.WAIT);
         run(SoleVoter.slot(1), SoleVoter.slot(2));
-        long before = applier.state().stateChanges();
+        long before = applier.log().state().stateChanges();
 
         run(FAILING_SLOT);
 
-        assertEquals(before + 1, applier.state().stateChanges());
+        assertEquals(before + 1, applier.log().state().stateChanges());
     }
 
     @Test
@@ -209,7 +209,7 @@ class FailureKeeperTest implements Application, TaskApplier.Owner {
         fail();
         skip();
 
-        assertEquals(3, applier.state().applied());
+        assertEquals(3, applier.log().applied());
         assertEquals(List.of(1L), digestSlots);
     }
 

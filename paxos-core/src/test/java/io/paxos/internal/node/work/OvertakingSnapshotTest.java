@@ -55,7 +55,8 @@ class OvertakingSnapshotTest {
                 .applier()
                 .run(LongStream.rangeClosed(1, 5).mapToObj(SoleVoter::slot).toList(), () -> false);
         SnapshotFiles files = source.workers.snapshots().files;
-        SnapshotId id = files.write(FOUNDING, source.workers.applier().state().capture(), WriteThrottle.NONE);
+        SnapshotId id =
+                files.write(FOUNDING, source.workers.applier().log().snapshots().capture(), WriteThrottle.NONE);
         Value bytes = files.read(new SnapshotReadRequest(1, id, 0, (int) id.bytes()), null)
                 .bytes();
 
@@ -132,7 +133,7 @@ class OvertakingSnapshotTest {
 
             @Override
             public void beforeCall(String name) {
-                seen.add(applier.state().applied());
+                seen.add(applier.log().applied());
             }
         };
 

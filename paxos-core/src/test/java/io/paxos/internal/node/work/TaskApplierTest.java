@@ -23,7 +23,7 @@ class TaskApplierTest {
 
         node.workers.applier().run(slots, () -> false);
 
-        assertEquals(4, node.workers.applier().state().applied());
+        assertEquals(4, node.workers.applier().log().applied());
         assertEquals(2, node.reports.size());
     }
 
@@ -59,7 +59,7 @@ class TaskApplierTest {
                         ((ApplyTask.Slots) SoleVoter.slot(slot)).chosen().get(0))
                 .toList();
 
-        AppliedReport report = node.workers.applier().state().applyUntil(slots, () -> true);
+        AppliedReport report = node.workers.applier().log().applyUntil(slots, () -> true);
 
         assertEquals(slots.get(0).value().length(), report.bytes());
     }
@@ -71,8 +71,8 @@ class TaskApplierTest {
         var lookup = new ApplyTask.StatusLookup(1, SoleVoter.SESSION, SoleVoter.BOOT, 2);
         applier.run(
                 List.of(SoleVoter.slot(1), lookup, SoleVoter.slot(2)),
-                () -> applier.state().applied() == 1);
-        assertEquals(1, applier.state().applied());
+                () -> applier.log().applied() == 1);
+        assertEquals(1, applier.log().applied());
         assertEquals(1, node.reports.size(), "only the first slot is reported");
     }
 }

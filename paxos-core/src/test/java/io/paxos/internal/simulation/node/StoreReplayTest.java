@@ -56,7 +56,7 @@ class StoreReplayTest {
 
         assertEquals(
                 SessionTable.Fate.NEVER,
-                rig.applier.statusOf(StoreRig.CLIENT, 1, 4).fate());
+                rig.applier.state().statusOf(StoreRig.CLIENT, 1, 4).fate());
         Batch decision = new Batch(0, 6, 0, List.of(SkipCodec.commandFor(6, skip)));
         var chosen = new Proposal(6, StoreRig.slot(6).ballot(), decision.encode());
         assertEquals(6, rig.applier.apply(List.of(chosen)).slot());
@@ -91,9 +91,9 @@ class StoreReplayTest {
     void readsDuringTheReplayReportTheSlotOfTheStore() throws IOException {
         StoreRig rig = StoreRig.withSlots(1, 3, 9);
         rig.start(0, 9);
-        assertEquals(9, rig.applier.stateSlot());
+        assertEquals(9, rig.applier.state().stateSlot());
         rig.applyUpTo(10);
-        assertEquals(10, rig.applier.stateSlot());
+        assertEquals(10, rig.applier.state().stateSlot());
     }
 
     @Test
@@ -174,7 +174,7 @@ class StoreReplayTest {
         rig.applyUpTo(3);
         assertEquals(
                 SessionTable.Fate.TOOK_EFFECT,
-                rig.applier.statusOf(StoreRig.CLIENT, 1, 2).fate());
+                rig.applier.state().statusOf(StoreRig.CLIENT, 1, 2).fate());
         assertEquals(List.of(-1L, 2L), List.of(rig.resultOf(2), rig.resultOf(3)));
     }
 
@@ -188,7 +188,8 @@ class StoreReplayTest {
             rig.start(0, 2);
             rig.applyUpTo(2);
 
-            SessionResult result = rig.applier.statusOf(StoreRig.CLIENT, 1, 2).result();
+            SessionResult result =
+                    rig.applier.state().statusOf(StoreRig.CLIENT, 1, 2).result();
             assertEquals(SessionResult.Status.RESULT_GONE, result.status());
             assertEquals(EventOverflow.UNDONE, EventOverflow.decode(result.result()));
             rig.flush();
@@ -233,7 +234,7 @@ class StoreReplayTest {
         rig.receive(source, copy);
 
         assertEquals(6, rig.state.install(copy, null).restored().slot());
-        assertEquals(9, rig.applier.stateSlot());
+        assertEquals(9, rig.applier.state().stateSlot());
         rig.disk.powerLoss();
         assertEquals(6, rig.start(6, 6).slot());
         rig.assertContinuesTo(10);

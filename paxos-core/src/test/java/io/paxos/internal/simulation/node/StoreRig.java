@@ -213,7 +213,7 @@ public final class StoreRig {
 
     /** Returns the cached result of the command in the slot, or -1 if there is none. */
     long resultOf(long slot) {
-        SessionResult result = applier.statusOf(CLIENT, 1, slot).result();
+        SessionResult result = applier.state().statusOf(CLIENT, 1, slot).result();
         return result == null || result.status() != SessionResult.Status.APPLIED
                 ? -1
                 : ByteBuffer.wrap(result.result()).getLong();

@@ -133,7 +133,7 @@ public final class DiskState {
         } catch (StoreFailedException failed) {
             throw new IOException(failed.getMessage(), failed);
         }
-        return applier.restorePoint(0);
+        return applier.snapshots().restorePoint(0);
     }
 
     /** A snapshot that the log can reach is not worth its installation. */
@@ -155,12 +155,12 @@ public final class DiskState {
                             : " belongs to another cluster; move it away"));
         }
         metadata = loaded;
-        StoredHashes hashes = applier.newStoredHashes();
+        StoredHashes hashes = applier.snapshots().newStoredHashes();
         hashes.load(loaded);
         results = new ResultBatches(loaded, () -> founding, hashes);
         results.loadRange();
         baseSlot = head.baseSlot();
-        applier.continueAt(loaded.readBase(), results);
+        applier.snapshots().continueAt(loaded.readBase(), results);
     }
 
     /** Discards the open transaction, and continues at the base. */
@@ -185,7 +185,7 @@ public final class DiskState {
             store.deleteReceived();
         }
         if (isApplied) {
-            return applier.installResult(id, true);
+            return applier.snapshots().installResult(id, true);
         }
         if (isStored) {
             advanceBase(id.slot()); // the state must not go back
@@ -194,8 +194,8 @@ public final class DiskState {
         } else {
             replaceStore(id, expected);
         }
-        applier.reportSessions();
-        return applier.installResult(id, false);
+        applier.sessions().reportAll();
+        return applier.snapshots().installResult(id, false);
     }
 
     private void replaceWithReceived(SnapshotId id, SnapshotMeta meta) throws IOException {
@@ -244,8 +244,8 @@ public final class DiskState {
 
     /** Moves the base to a slot that the store includes, without the log. */
     private void advanceBase(long slot) throws IOException {
-        applier.replayStored(slot);
-        commitBase(applier.captureBase());
+        applier.snapshots().replayStored(slot);
+        commitBase(applier.snapshots().captureBase());
         store.flush();
     }
 
@@ -255,8 +255,8 @@ public final class DiskState {
     public StoreFlush capture(ApplyTask.Flush request) {
         return new StoreFlush(
                 request,
-                applier.captureBase(),
-                applier.history(),
+                applier.snapshots().captureBase(),
+                applier.state().history(),
                 applier.recording().sampleIndex());
     }
 

@@ -97,15 +97,20 @@ final class StoreImport {
         }
         if (meta.isArchive()) {
             StoreBase base = metadata.readBase();
-            replay.replayStore(base, new ResultBatches(metadata, meta::founding, applier.newStoredHashes()));
+            replay.replayStore(
+                    base,
+                    new ResultBatches(
+                            metadata, meta::founding, applier.snapshots().newStoredHashes()));
         } else {
-            applier.beginOldCluster(reader.sessions(), meta.agreedTimeMillis());
+            applier.snapshots().beginOldCluster(reader.sessions(), meta.agreedTimeMillis());
             if (storeSlot > 0) {
                 restoreState();
             }
         }
         replay.applyLog(storeSlot, old -> commitIfDue(metadata, old));
-        metadata.commitBase(meta.founding(), baseOf(metadata, applier.agreedTimeMillis(), applier.encodeTables()));
+        metadata.commitBase(
+                meta.founding(),
+                baseOf(metadata, applier.agreedTimeMillis(), applier.snapshots().encodeTables()));
     }
 
     private void commitIfDue(StoreMetadata metadata, Proposal old) {

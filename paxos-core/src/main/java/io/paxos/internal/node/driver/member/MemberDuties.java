@@ -365,7 +365,8 @@ public final class MemberDuties {
         List<NodeId> learners = members.history().current().learners().stream()
                 .filter(ports::isReachable)
                 .toList();
-        for (NodeId member : fetchingMembers.poll(replica.memberProgress(), learners, snapshots.saver().floor(), nowMillis)) {
+        for (NodeId member : fetchingMembers.poll(
+                replica.memberProgress(), learners, snapshots.saver().floor(), nowMillis)) {
             outbox.send(member, new Message.ProgressRequest(feed.knownChosen()));
         }
     }

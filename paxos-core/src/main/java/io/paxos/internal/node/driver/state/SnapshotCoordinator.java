@@ -84,9 +84,22 @@ public final class SnapshotCoordinator {
         policy.onRestored(restored);
         var witnessLog = new WitnessLog(self, core, clock, outbox, feed, session, ports, log, options);
         var trimmedPeers = new TrimmedPeers(feed, outbox::send, options.timing().electionTimeoutMaxMillis());
-        this.saver = new SnapshotSaver(core, clock, mark, feed, log, witnessLog, files, schedule, replayCost, policy, fetch::isActive, options.snapshots());
+        this.saver = new SnapshotSaver(
+                core,
+                clock,
+                mark,
+                feed,
+                log,
+                witnessLog,
+                files,
+                schedule,
+                replayCost,
+                policy,
+                fetch::isActive,
+                options.snapshots());
         this.provider = new SnapshotProvider(clock, outbox, feed, log, files, schedule, policy, options.snapshots());
-        this.receiver = new SnapshotReceiver(core, clock, feed, session, log, trimmedPeers, fetch, policy, onInstalled, recovered, restored);
+        this.receiver = new SnapshotReceiver(
+                core, clock, feed, session, log, trimmedPeers, fetch, policy, onInstalled, recovered, restored);
         Founding adopted = recovered.founding();
         if (adopted != null) {
             setFounding(adopted);

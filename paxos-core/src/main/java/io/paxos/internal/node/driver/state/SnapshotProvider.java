@@ -38,7 +38,15 @@ public final class SnapshotProvider {
     private @Nullable Founding founding;
     private @Nullable MemberTable memberTable;
 
-    SnapshotProvider(PauseAwareClock clock, FrameSender outbox, ApplyFeed feed, RetainedLog log, SnapshotPorts files, SnapshotSchedule schedule, StatePolicy policy, SnapshotOptions options) {
+    SnapshotProvider(
+            PauseAwareClock clock,
+            FrameSender outbox,
+            ApplyFeed feed,
+            RetainedLog log,
+            SnapshotPorts files,
+            SnapshotSchedule schedule,
+            StatePolicy policy,
+            SnapshotOptions options) {
         this.clock = clock;
         this.outbox = outbox;
         this.feed = feed;

@@ -54,7 +54,18 @@ public final class SnapshotReceiver {
     /** The node that last reported that it has trimmed slots which this node needs. */
     private NodeId trimmedBy = NodeId.NONE;
 
-    SnapshotReceiver(EffectExecutor core, PauseAwareClock clock, ApplyFeed feed, NodeSession session, RetainedLog log, TrimmedPeers trimmedPeers, SnapshotFetch fetch, StatePolicy policy, Consumer<InstallResult> onInstalled, DurableState recovered, RestorePoint restored) {
+    SnapshotReceiver(
+            EffectExecutor core,
+            PauseAwareClock clock,
+            ApplyFeed feed,
+            NodeSession session,
+            RetainedLog log,
+            TrimmedPeers trimmedPeers,
+            SnapshotFetch fetch,
+            StatePolicy policy,
+            Consumer<InstallResult> onInstalled,
+            DurableState recovered,
+            RestorePoint restored) {
         this.self = recovered.self();
         this.core = core;
         this.clock = clock;

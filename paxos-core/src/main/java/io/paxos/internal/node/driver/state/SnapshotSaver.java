@@ -49,7 +49,19 @@ public final class SnapshotSaver {
 
     private boolean isSaveWaiting;
 
-    SnapshotSaver(EffectExecutor core, PauseAwareClock clock, ForcedMark mark, ApplyFeed feed, RetainedLog log, WitnessLog witnessLog, SnapshotPorts files, SnapshotSchedule schedule, ReplayCost replayCost, StatePolicy policy, BooleanSupplier isFetching, SnapshotOptions options) {
+    SnapshotSaver(
+            EffectExecutor core,
+            PauseAwareClock clock,
+            ForcedMark mark,
+            ApplyFeed feed,
+            RetainedLog log,
+            WitnessLog witnessLog,
+            SnapshotPorts files,
+            SnapshotSchedule schedule,
+            ReplayCost replayCost,
+            StatePolicy policy,
+            BooleanSupplier isFetching,
+            SnapshotOptions options) {
         this.core = core;
         this.clock = clock;
         this.mark = mark;
@@ -90,7 +102,9 @@ public final class SnapshotSaver {
     }
 
     long dueMillis() {
-        return schedule.isTaking() ? 0 : Math.min(Math.min(policy.expiryMillis(), log.dueMillis()), witnessLog.dueMillis());
+        return schedule.isTaking()
+                ? 0
+                : Math.min(Math.min(policy.expiryMillis(), log.dueMillis()), witnessLog.dueMillis());
     }
 
     // ---- the cost of a replay ----------------------------------------------------------------------------------
