@@ -28,6 +28,7 @@
 
   <modules>
     <module>paxos-core</module>
+    <module>paxos-core/simulation</module>
     <module>paxos-transport-netty</module>
     <module>paxos-examples</module>
   </modules>
@@ -95,6 +96,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.81.0</palantir.version>
 
+    <repository.directory>${project.basedir}/..</repository.directory>
+
     <checks.skip>false</checks.skip>
     <checks.directory>${project.basedir}/target/checks</checks.directory>
 
@@ -140,7 +143,7 @@
     <!-- Without hooks, fuzz tests only replay their saved inputs. See docs/reference/contributing.md. -->
     <jazzer.hooks>false</jazzer.hooks>
 
-    <!-- Each library module lists the classes of its test jar. A build that skips the tests compiles only these. -->
+    <!-- A library module lists the test classes that others use. A build that skips the tests compiles only these. -->
     <testJar.includes>none</testJar.includes>
     <testCompile.includes>**/*.java</testCompile.includes>
 
@@ -230,6 +233,11 @@
         <artifactId>paxos-core</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.paxos</groupId>
+        <artifactId>paxos-simulation</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.paxos</groupId>
@@ -359,7 +367,7 @@
       </resource>
       <resource>
         <targetPath>META-INF</targetPath>
-        <directory>${project.basedir}/..</directory>
+        <directory>${repository.directory}</directory>
         <includes>
           <include>LICENSE</include>
         </includes>
@@ -371,7 +379,7 @@
       </testResource>
       <testResource>
         <targetPath>META-INF</targetPath>
-        <directory>${project.basedir}/..</directory>
+        <directory>${repository.directory}</directory>
         <includes>
           <include>LICENSE</include>
         </includes>
@@ -467,7 +475,7 @@
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <detectOfflineLinks>false</detectOfflineLinks>
-            <!-- The goal aggregate builds one site for both library modules, with src/main/javadoc. -->
+            <!-- The goal aggregate builds one site for all library modules, with src/main/javadoc. -->
             <skippedModules>paxos-examples</skippedModules>
             <doctitle>${project.name} ${project.version}</doctitle>
             <additionalJOptions>

@@ -12,7 +12,7 @@
   <artifactId>paxos-core</artifactId>
 
   <name>Paxos core</name>
-  <description>The replicated log: protocol, durable log, runtime and simulator; needs slf4j-api alone</description>
+  <description>The replicated log: protocol, durable log and runtime; needs slf4j-api alone</description>
 
   <properties>
     <!-- The contracts, the classes that they need, and the helpers that the other modules use. -->
@@ -121,12 +121,6 @@
       <artifactId>opentelemetry-sdk-testing</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The solver that proves the model of the protocol. -->
-    <dependency>
-      <groupId>tools.aqua</groupId>
-      <artifactId>z3-turnkey</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- Controls the schedules of threads. -->
     <dependency>
       <groupId>org.jetbrains.lincheck</groupId>
@@ -158,7 +152,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The test jar lets other implementations run the contracts of Transport, Journal and StateMachine. -->
+          <!-- Other transports run TransportContract from this jar. The planted bugs run its tests. -->
           <execution>
             <id>test-jar</id>
             <goals>
@@ -166,11 +160,7 @@
             </goals>
             <configuration>
               <skip>false</skip>
-              <includes>${testJar.includes},META-INF/**</includes>
-              <excludes>
-                <exclude>**/*Test.class</exclude>
-                <exclude>**/*Test$*.class</exclude>
-              </excludes>
+              <includes>**/*.class,META-INF/**</includes>
             </configuration>
           </execution>
         </executions>

@@ -51,6 +51,11 @@
       <groupId>io.paxos</groupId>
       <artifactId>paxos-transport-netty</artifactId>
     </dependency>
+    <!-- For the command "simulate". An application needs it only with the scope test. -->
+    <dependency>
+      <groupId>io.paxos</groupId>
+      <artifactId>paxos-simulation</artifactId>
+    </dependency>
     <!-- The server uses epoll on these platforms, and NIO on all others. -->
     <dependency>
       <groupId>io.netty</groupId>

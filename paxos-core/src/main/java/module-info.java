@@ -5,7 +5,7 @@
  * <p>The packages that are exported to all modules are the API, except for the types that are marked
  * {@link io.paxos.model.Internal}. Everything else can change in any version.
  */
-@SuppressWarnings("module") // the target of the qualified exports is compiled later
+@SuppressWarnings("module") // the targets of the qualified exports are compiled later
 module io.paxos {
     requires java.management;
     requires org.slf4j;
@@ -23,8 +23,6 @@ module io.paxos {
     requires static org.xerial.sqlitejdbc;
     // Optional: only the package io.paxos.rocksdb uses it.
     requires static rocksdbjni;
-    // Optional: only the JVMs that StateMachineCheck starts use it.
-    requires static java.instrument;
     // Optional: only the JSON codec uses one of these two.
     requires static tools.jackson.databind;
     requires static com.fasterxml.jackson.databind;
@@ -38,11 +36,6 @@ module io.paxos {
     exports io.paxos.model;
     exports io.paxos.opentelemetry;
     exports io.paxos.rocksdb;
-    exports io.paxos.simulation;
-    exports io.paxos.simulation.check;
-    exports io.paxos.simulation.property;
-    exports io.paxos.simulation.report;
-    exports io.paxos.simulation.trace;
     exports io.paxos.snapshot;
     exports io.paxos.sqlite;
     exports io.paxos.tables;
@@ -51,29 +44,92 @@ module io.paxos {
     exports io.paxos.transport;
     exports io.paxos.typed;
     exports io.paxos.internal.base to
+            io.paxos.simulation,
             io.paxos.transport.netty;
     exports io.paxos.internal.base.admission to
+            io.paxos.simulation,
             io.paxos.transport.netty;
     exports io.paxos.internal.base.health to
             io.paxos.transport.netty;
     exports io.paxos.internal.base.jvm to
+            io.paxos.simulation,
             io.paxos.transport.netty;
     exports io.paxos.internal.facade to
             io.paxos.transport.netty;
+    exports io.paxos.internal.group to
+            io.paxos.simulation;
     exports io.paxos.internal.group.exchange to
+            io.paxos.simulation,
             io.paxos.transport.netty;
     exports io.paxos.internal.group.sender to
+            io.paxos.simulation,
             io.paxos.transport.netty;
+    exports io.paxos.internal.host to
+            io.paxos.simulation;
+    exports io.paxos.internal.host.agent to
+            io.paxos.simulation;
+    exports io.paxos.internal.host.backup to
+            io.paxos.simulation;
+    exports io.paxos.internal.host.courier to
+            io.paxos.simulation;
+    exports io.paxos.internal.host.link to
+            io.paxos.simulation;
     exports io.paxos.internal.host.placement to
+            io.paxos.simulation,
             io.paxos.transport.netty;
+    exports io.paxos.internal.host.relay to
+            io.paxos.simulation;
+    exports io.paxos.internal.hostlog to
+            io.paxos.simulation;
+    exports io.paxos.internal.journal to
+            io.paxos.simulation;
     exports io.paxos.internal.message to
+            io.paxos.simulation,
             io.paxos.transport.netty;
     exports io.paxos.internal.model to
+            io.paxos.simulation,
             io.paxos.transport.netty;
+    exports io.paxos.internal.node.apply to
+            io.paxos.simulation;
+    exports io.paxos.internal.node.apply.store to
+            io.paxos.simulation;
+    exports io.paxos.internal.node.backup to
+            io.paxos.simulation;
     exports io.paxos.internal.node.callback to
+            io.paxos.simulation,
             io.paxos.transport.netty;
     exports io.paxos.internal.node.client to
+            io.paxos.simulation,
             io.paxos.transport.netty;
+    exports io.paxos.internal.node.driver to
+            io.paxos.simulation;
+    exports io.paxos.internal.node.driver.command to
+            io.paxos.simulation;
+    exports io.paxos.internal.node.driver.failure to
+            io.paxos.simulation;
+    exports io.paxos.internal.node.driver.member to
+            io.paxos.simulation;
+    exports io.paxos.internal.node.driver.read to
+            io.paxos.simulation;
+    exports io.paxos.internal.node.driver.state to
+            io.paxos.simulation;
+    exports io.paxos.internal.node.event to
+            io.paxos.simulation;
+    exports io.paxos.internal.node.failure to
+            io.paxos.simulation;
+    exports io.paxos.internal.node.figures to
+            io.paxos.simulation;
+    exports io.paxos.internal.node.time to
+            io.paxos.simulation;
+    exports io.paxos.internal.node.work to
+            io.paxos.simulation;
+    exports io.paxos.internal.protocol to
+            io.paxos.simulation;
     exports io.paxos.internal.session to
+            io.paxos.simulation,
             io.paxos.transport.netty;
+    exports io.paxos.internal.snapshot to
+            io.paxos.simulation;
+    exports io.paxos.internal.storage to
+            io.paxos.simulation;
 }

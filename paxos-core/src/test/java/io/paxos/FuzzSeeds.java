@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.build.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ public final class FuzzSeeds {
 
     /** Returns the inputs of the named file. Throws if the file is missing or has no input. */
     public static List<byte[]> of(String name) throws IOException {
-        Path file = Path.of("src", "test", "resources", "fuzz", name + ".hex");
+        Path file = Repository.CORE.resolve("src/test/resources/fuzz/" + name + ".hex");
         try (Stream<String> lines = Files.lines(file)) {
             List<byte[]> seeds = lines.map(line -> line.replaceFirst("#.*", "").strip())
                     .filter(line -> !line.isEmpty())

@@ -38,6 +38,9 @@ import org.junit.jupiter.api.Test;
  * Checks the main code against {@link LayerTable} and {@link BannedApis}.
  */
 class ArchitectureTest {
+    static final List<String> PARTS_OF_A_HOST =
+            List.of("HostAgent", "HostLinks", "HostTicks", "HostLimits", "HostJournals", "TickGate");
+
     private static JavaClasses library;
 
     private final LayerRules rules = new LayerRules("io.paxos");
@@ -102,10 +105,10 @@ class ArchitectureTest {
 
     @Test
     void oneClassAssemblesAHost() {
-        for (String part : List.of("HostAgent", "HostLinks", "HostTicks", "HostLimits", "HostJournals", "TickGate")) {
+        for (String part : PARTS_OF_A_HOST) {
             assertEquals(List.of("HostCore"), creatorsOf(part), part);
         }
-        assertEquals(List.of("HostRuntime", "SimulatedHostProcess"), creatorsOf(HostCore.class.getSimpleName()));
+        assertEquals(List.of("HostRuntime"), creatorsOf(HostCore.class.getSimpleName()));
     }
 
     private static JavaClass named(String simpleName) {
@@ -191,13 +194,6 @@ class ArchitectureTest {
     @Test
     void onlyTheRuntimeMakesThreadsAndReadsTheClock() {
         rules.onlyTheRuntimeHasThreadsAndAClock().check(library);
-    }
-
-    @Test
-    void realTimeStaysOutOfSimulatedRuns() {
-        rules.simulatedRunsUseNoRealTime().check(library);
-        rules.simulatedRunsUseOneThread().check(library);
-        rules.realTimeNeedsNoThread().check(library);
     }
 
     @Test

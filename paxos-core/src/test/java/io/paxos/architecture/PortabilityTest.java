@@ -3,10 +3,10 @@ package io.paxos.architecture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.build.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -28,7 +28,7 @@ class PortabilityTest {
     @Test
     void onlyTheStorageLayerOpensChannelsRenamesAndDeletes() throws IOException {
         Set<String> users = new TreeSet<>();
-        for (String module : List.of("paxos-core", "paxos-transport-netty", "paxos-examples")) {
+        for (String module : Repository.MODULES) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     if (!EXEMPT_PACKAGE.matcher(file.toString()).find()

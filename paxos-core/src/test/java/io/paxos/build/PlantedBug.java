@@ -45,7 +45,7 @@ public record PlantedBug(Class<?> target, String original, String replacement) {
 
     /** Writes the changed classes into {@code output}. */
     public void compile(Path output) throws IOException {
-        compile(Path.of(""), output);
+        compile(Repository.CORE, output);
     }
 
     /** Compiles the bug into {@code output}. The source of the target is in the directory {@code module}. */

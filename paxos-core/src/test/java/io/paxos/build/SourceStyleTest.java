@@ -74,7 +74,7 @@ class SourceStyleTest {
 
     private static List<Path> mainSources() throws IOException {
         List<Path> sources = new ArrayList<>();
-        for (String module : List.of("paxos-core", "paxos-transport-netty", "paxos-examples")) {
+        for (String module : Repository.MODULES) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java"))) {
                 files.filter(file -> file.toString().endsWith(".java")).sorted().forEach(sources::add);
             }

@@ -56,7 +56,7 @@ class TestTagsTest {
 
     private static List<Path> testSources() throws IOException {
         List<Path> sources = new ArrayList<>();
-        for (String module : List.of("paxos-core", "paxos-transport-netty", "paxos-examples")) {
+        for (String module : Repository.MODULES) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "test", "java"))) {
                 files.filter(file -> file.toString().endsWith(".java")).sorted().forEach(sources::add);
             }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
+import io.paxos.internal.simulation.comparison.ComparisonResult;
+import io.paxos.internal.simulation.comparison.Conflicts;
+import io.paxos.internal.simulation.comparison.PaxosVariant;
+import io.paxos.internal.simulation.comparison.ProtocolComparison;
+import io.paxos.internal.simulation.report.ComparisonReport;
 import io.paxos.internal.storage.PathCheck;
-import io.paxos.simulation.ComparisonResult;
-import io.paxos.simulation.Conflicts;
-import io.paxos.simulation.PaxosVariant;
-import io.paxos.simulation.ProtocolComparison;
-import io.paxos.simulation.report.ComparisonReport;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

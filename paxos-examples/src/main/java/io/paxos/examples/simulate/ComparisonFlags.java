@@ -5,11 +5,11 @@ import static io.paxos.examples.cli.BadFlagException.checkFlag;
 import static io.paxos.examples.cli.BadFlagException.readFlags;
 
 import io.paxos.examples.cli.BadFlagException;
-import io.paxos.simulation.Conflicts;
-import io.paxos.simulation.PaxosVariant;
-import io.paxos.simulation.ProtocolComparison;
-import io.paxos.simulation.Regions;
-import io.paxos.simulation.SimulationOptions;
+import io.paxos.internal.simulation.Regions;
+import io.paxos.internal.simulation.SimulationOptions;
+import io.paxos.internal.simulation.comparison.Conflicts;
+import io.paxos.internal.simulation.comparison.PaxosVariant;
+import io.paxos.internal.simulation.comparison.ProtocolComparison;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
-import io.paxos.simulation.SimulationResult;
+import io.paxos.internal.simulation.RunResult;
 
 /** The overall result of the {@code simulate} command, with its exit code. */
 enum Finding {
@@ -18,7 +18,7 @@ enum Finding {
         this.exitCode = exitCode;
     }
 
-    static Finding of(SimulationResult result) {
+    static Finding of(RunResult result) {
         return result.isGood() ? GOOD : result.isUndecided() ? UNDECIDED : VIOLATION;
     }
 }

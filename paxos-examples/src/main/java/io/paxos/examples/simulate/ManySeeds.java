@@ -2,12 +2,12 @@
 package io.paxos.examples.simulate;
 
 import io.paxos.examples.cli.DaemonThread;
-import io.paxos.simulation.Reduction;
-import io.paxos.simulation.Simulation;
-import io.paxos.simulation.SimulationOptions;
-import io.paxos.simulation.SimulationResult;
-import io.paxos.simulation.property.Judges;
-import io.paxos.simulation.report.RunReport;
+import io.paxos.internal.simulation.Reduction;
+import io.paxos.internal.simulation.RunResult;
+import io.paxos.internal.simulation.SimulationOptions;
+import io.paxos.internal.simulation.Simulator;
+import io.paxos.internal.simulation.property.Judges;
+import io.paxos.internal.simulation.report.RunReport;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class ManySeeds {
     private static final long PROGRESS_MILLIS = 2_000;
 
     private final RunOptions flags;
-    private final Simulation<?, ?, ?> simulation;
+    private final Simulator<?, ?, ?> simulation;
     private final SimulationOptions options;
     private final Output output;
     private final long firstSeed;
@@ -40,13 +40,13 @@ final class ManySeeds {
     private long nextOffset;
 
     private long lowestFailedOffset = Long.MAX_VALUE;
-    private @Nullable SimulationResult failure;
+    private @Nullable RunResult failure;
     private @Nullable Throwable failureCause;
     private final List<Long> undecided = new ArrayList<>();
 
     ManySeeds(
             RunOptions flags,
-            Simulation<?, ?, ?> simulation,
+            Simulator<?, ?, ?> simulation,
             SimulationOptions options,
             Output output,
             long firstSeed,
@@ -133,7 +133,7 @@ final class ManySeeds {
                 runningOffsets.add(offset);
             }
             try {
-                SimulationResult result = simulation.run(firstSeed + offset);
+                RunResult result = simulation.run(firstSeed + offset);
                 if (result.isUndecided()) {
                     undecided(offset, result);
                 } else if (!result.isGood()) {
@@ -151,15 +151,14 @@ final class ManySeeds {
     }
 
     /** Reports a seed whose linearizability check reached its limit. The search continues with the other seeds. */
-    private synchronized void undecided(long offset, SimulationResult result) {
+    private synchronized void undecided(long offset, RunResult result) {
         undecided.add(firstSeed + offset);
         output.out()
                 .println("seed " + (firstSeed + offset) + " is undecided: " + result.undecided() + " | replay: "
                         + flags.replayLine(firstSeed + offset, options));
     }
 
-    private synchronized void recordFailure(
-            long offset, @Nullable SimulationResult result, @Nullable Throwable thrown) {
+    private synchronized void recordFailure(long offset, @Nullable RunResult result, @Nullable Throwable thrown) {
         if (offset < lowestFailedOffset) {
             lowestFailedOffset = offset;
             failure = result;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
-import io.paxos.simulation.Reduction;
-import io.paxos.simulation.Simulation;
-import io.paxos.simulation.SimulationOptions;
-import io.paxos.simulation.SimulationResult;
-import io.paxos.simulation.property.Property;
-import io.paxos.simulation.report.Figures;
-import io.paxos.simulation.report.Recording;
-import io.paxos.simulation.report.RunReport;
-import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.internal.simulation.Reduction;
+import io.paxos.internal.simulation.RunResult;
+import io.paxos.internal.simulation.SimulationOptions;
+import io.paxos.internal.simulation.Simulator;
+import io.paxos.internal.simulation.property.Property;
+import io.paxos.internal.simulation.report.Figures;
+import io.paxos.internal.simulation.report.Recording;
+import io.paxos.internal.simulation.report.RunReport;
+import io.paxos.internal.simulation.trace.TraceEvent;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the simulation with one seed, and prints the measurements and the verdict. */
-record OneSeed(RunOptions flags, Simulation<?, ?, ?> simulation, SimulationOptions options, Output output) {
+record OneSeed(RunOptions flags, Simulator<?, ?, ?> simulation, SimulationOptions options, Output output) {
 
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -31,7 +31,7 @@ record OneSeed(RunOptions flags, Simulation<?, ?, ?> simulation, SimulationOptio
         Recording recording = output.newRecording();
         Progress progress = new Progress();
         String replay = flags.replayLine(seed, options);
-        SimulationResult result = InterruptSummary.during(
+        RunResult result = InterruptSummary.during(
                 output.out(),
                 () -> "seed " + seed + " violated nothing in " + progress.reachedMicros / 1_000
                         + " ms of virtual time; linearizability was not checked | replay: " + replay,
@@ -71,7 +71,7 @@ record OneSeed(RunOptions flags, Simulation<?, ?, ?> simulation, SimulationOptio
         return finding;
     }
 
-    private void reduce(SimulationResult failure) {
+    private void reduce(RunResult failure) {
         Reduction.Reduced reduced = Reduction.of(simulation, options, failure, Reduction.RUNS_MAX_DEFAULT);
         if (!reduced.options().equals(options)) {
             print("smaller: %s", flags.replayLine(reduced.result().seed(), reduced.options()));

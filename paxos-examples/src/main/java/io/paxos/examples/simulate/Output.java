@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.simulate;
 
+import io.paxos.internal.simulation.RunResult;
+import io.paxos.internal.simulation.SimulationOptions;
+import io.paxos.internal.simulation.Simulator;
+import io.paxos.internal.simulation.report.Recording;
+import io.paxos.internal.simulation.report.RunReport;
 import io.paxos.internal.storage.PathCheck;
-import io.paxos.simulation.Simulation;
-import io.paxos.simulation.SimulationOptions;
-import io.paxos.simulation.SimulationResult;
-import io.paxos.simulation.report.Recording;
-import io.paxos.simulation.report.RunReport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,9 +29,9 @@ record Output(PrintWriter out, PrintWriter err, @Nullable Path file, int eventsM
     }
 
     /** Runs a seed again and returns its report. */
-    RunReport rerunForReport(Simulation<?, ?, ?> simulation, SimulationOptions options, long seed) {
+    RunReport rerunForReport(Simulator<?, ?, ?> simulation, SimulationOptions options, long seed) {
         Recording recording = newRecording();
-        SimulationResult result =
+        RunResult result =
                 simulation.with(options).alsoJudging(() -> List.of(recording)).run(seed);
         return RunReport.of(result, recording, options);
     }

@@ -9,15 +9,15 @@ import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.OptionTime;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.internal.protocol.Timing;
+import io.paxos.internal.simulation.FaultClass;
+import io.paxos.internal.simulation.FaultPlan;
+import io.paxos.internal.simulation.SimulationOptions;
+import io.paxos.internal.simulation.Simulator;
+import io.paxos.internal.simulation.Split;
+import io.paxos.internal.simulation.workload.CounterWorkload;
+import io.paxos.internal.simulation.workload.KeyValueWorkload;
+import io.paxos.internal.simulation.workload.RegisterWorkload;
 import io.paxos.model.NodeId;
-import io.paxos.simulation.CounterWorkload;
-import io.paxos.simulation.FaultClass;
-import io.paxos.simulation.FaultPlan;
-import io.paxos.simulation.KeyValueWorkload;
-import io.paxos.simulation.RegisterWorkload;
-import io.paxos.simulation.Simulation;
-import io.paxos.simulation.SimulationOptions;
-import io.paxos.simulation.Split;
 import io.paxos.simulation.Workload;
 import java.io.File;
 import java.io.PrintWriter;
@@ -237,8 +237,8 @@ final class RunOptions {
     }
 
     /** Returns a simulation of the chosen workload. */
-    Simulation<?, ?, ?> simulation() {
-        Simulation<?, ?, ?> simulation = Simulation.of(workload());
+    Simulator<?, ?, ?> simulation() {
+        Simulator<?, ?, ?> simulation = Simulator.of(workload());
         if (hosts) {
             checkFlag(
                     !protocol.hasQuorums() && partitions.isEmpty(),

@@ -4,7 +4,7 @@ package io.paxos.examples.counter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.simulation.CounterWorkload;
+import io.paxos.internal.simulation.workload.CounterWorkload;
 import io.paxos.simulation.StateMachineCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

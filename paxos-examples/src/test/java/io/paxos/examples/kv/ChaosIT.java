@@ -4,9 +4,9 @@ package io.paxos.examples.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.build.Effort;
-import io.paxos.simulation.check.KeyValue;
-import io.paxos.simulation.check.LinearizabilityChecker;
-import io.paxos.simulation.check.Register;
+import io.paxos.internal.simulation.check.KeyValue;
+import io.paxos.internal.simulation.check.LinearizabilityChecker;
+import io.paxos.internal.simulation.check.Register;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -47,8 +47,8 @@ class PackagingIT {
                         System.out.println("result " + node.submitAndWait(new byte[] {42}, timeout)[0]);
                     }
                     var directory = java.nio.file.Path.of(arguments[0]);
-                    System.out.println(io.paxos.internal.journal.InspectedJournal.of(directory).verdict());
-                    System.out.println(io.paxos.internal.snapshot.InspectedSnapshot.of(directory));
+                    System.out.println(io.paxos.journal.JournalInspection.of(directory).verdict());
+                    System.out.println(io.paxos.snapshot.SnapshotInspection.of(directory));
                 }
             }
             """;
@@ -88,16 +88,13 @@ class PackagingIT {
     @Test
     void theTestJarsHoldTheContractsAndAllThatTheyNeed() throws IOException {
         Set<String> present = new TreeSet<>();
-        Set<String> needed = new TreeSet<>(Set.of(
-                "io/paxos/StateMachineContract",
-                "io/paxos/internal/journal/JournalContract",
-                "io/paxos/transport/TransportContract"));
+        Set<String> needed = new TreeSet<>(
+                Set.of("io/paxos/internal/journal/JournalContract", "io/paxos/transport/TransportContract"));
         for (String module : LIBRARY_MODULES) {
             try (ZipFile main = new ZipFile(jar(module, ""));
                     ZipFile tests = new ZipFile(jar(module, "-tests"))) {
                 present.addAll(Archives.fileNames(main));
                 for (String name : Archives.fileNames(tests)) {
-                    assertFalse(name.endsWith("Test.class"), name);
                     present.add(name);
                     OWN_CLASS
                             .matcher(new String(Archives.read(tests, name), ISO_8859_1))
@@ -111,7 +108,24 @@ class PackagingIT {
     }
 
     @Test
+    void theJarsOfAnApplicationHoldNoSimulatorAndStartNoProcess() throws IOException {
+        for (String module : LIBRARY_MODULES) {
+            try (ZipFile jar = new ZipFile(jar(module, ""))) {
+                for (String name : Archives.fileNames(jar)) {
+                    String content = new String(Archives.read(jar, name), ISO_8859_1);
+                    assertFalse(name.contains("/simulation/"), name);
+                    assertFalse(content.contains("java/lang/instrument/"), name);
+                    assertFalse(content.contains("java/lang/ProcessBuilder"), name);
+                }
+            }
+        }
+    }
+
+    @Test
     void everyLibraryJarContainsTheLicence() throws IOException {
+        try (ZipFile jar = new ZipFile(jar("paxos-simulation", ""))) {
+            assertNotNull(jar.getEntry("META-INF/LICENSE"));
+        }
         for (String module : LIBRARY_MODULES) {
             for (String classifier : List.of("", "-tests")) {
                 try (ZipFile jar = new ZipFile(jar(module, classifier))) {
@@ -191,7 +205,8 @@ class PackagingIT {
     private static String jar(String module, String classifier) {
         String version = System.getProperty("paxos.version");
         assertNotNull(version, "this test needs the jars: run it with mvn verify");
-        return Path.of("..", module, "target", module + "-" + version + classifier + ".jar")
+        String directory = module.equals("paxos-simulation") ? "paxos-core/simulation" : module;
+        return Path.of("..", directory, "target", module + "-" + version + classifier + ".jar")
                 .toString();
     }
 }

@@ -90,7 +90,7 @@ class CopyableExamplesTest {
 
     private static Set<String> exportedPackages() throws IOException {
         Set<String> exported = new HashSet<>();
-        for (String module : List.of("paxos-core", "paxos-transport-netty")) {
+        for (String module : List.of("paxos-core", "paxos-core/simulation", "paxos-transport-netty")) {
             String text = Files.readString(Path.of("..", module, "src/main/java/module-info.java"));
             EXPORT.matcher(text).results().forEach(found -> exported.add(found.group(1)));
         }

@@ -135,6 +135,7 @@ class LearningPagesTest {
     void theJavadocOverviewListsEveryExportedPackageAndOnlyExistingTypes() throws ClassNotFoundException {
         String overview = fileText("docs/javadoc-overview.html");
         String modules = fileText("paxos-core/src/main/java/module-info.java")
+                + fileText("paxos-core/simulation/src/main/java/module-info.java")
                 + fileText("paxos-transport-netty/src/main/java/module-info.java");
         Set<String> exported = new TreeSet<>(MarkdownPage.findAll("exports ([\\w.]+);", modules));
 

@@ -3,6 +3,7 @@ package io.paxos.examples.manual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.build.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ class ManualNamesTest {
     @Test
     void everyMethodIsInTheSourcesOrInASample() throws IOException {
         Set<String> known = new HashSet<>(FOREIGN);
-        for (String module : List.of("paxos-core", "paxos-transport-netty", "paxos-examples")) {
+        for (String module : Repository.MODULES) {
             for (Path source :
                     MarkdownPage.filesBelow(MarkdownPage.REPOSITORY.resolve(module + "/src/main"), ".java")) {
                 known.addAll(MarkdownPage.findAll(METHOD, MarkdownPage.contentOf(source)));

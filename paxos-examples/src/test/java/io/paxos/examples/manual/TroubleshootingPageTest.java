@@ -4,6 +4,7 @@ package io.paxos.examples.manual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.paxos.build.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ class TroubleshootingPageTest {
     /** Returns the main code of all modules, with concatenated literals joined. */
     private static String mainSource() throws IOException {
         StringBuilder source = new StringBuilder();
-        for (String module : List.of("paxos-core", "paxos-transport-netty", "paxos-examples")) {
+        for (String module : Repository.MODULES) {
             for (Path file : MarkdownPage.filesBelow(MarkdownPage.REPOSITORY.resolve(module + "/src/main"), ".java")) {
                 source.append(Files.readString(file));
             }

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.CapturedText;
 import io.paxos.examples.kv.CommandSetup;
-import io.paxos.simulation.FaultPlan;
-import io.paxos.simulation.Simulation;
-import io.paxos.simulation.SimulationOptions;
-import io.paxos.simulation.property.Property;
-import io.paxos.simulation.report.Recording;
-import io.paxos.simulation.trace.TraceEvent;
+import io.paxos.internal.simulation.FaultPlan;
+import io.paxos.internal.simulation.SimulationOptions;
+import io.paxos.internal.simulation.Simulator;
+import io.paxos.internal.simulation.property.Property;
+import io.paxos.internal.simulation.report.Recording;
+import io.paxos.internal.simulation.trace.TraceEvent;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -177,7 +177,7 @@ class SimulateCommandTest {
         RunOptions flags = new RunOptions();
         AtomicReference<ManySeeds> search = new AtomicReference<>();
         List<String> summaries = new ArrayList<>();
-        Simulation<?, ?, ?> observed = flags.simulation().alsoJudging(() -> {
+        Simulator<?, ?, ?> observed = flags.simulation().alsoJudging(() -> {
             summaries.add(search.get().resultSoFar());
             return List.of();
         });
@@ -242,7 +242,7 @@ class SimulateCommandTest {
                 new PrintWriter(out, true), new PrintWriter(err, true), report, Recording.EVENTS_MAX_DEFAULT, null);
     }
 
-    private static Simulation<?, ?, ?> failing(RunOptions flags) throws Exception {
+    private static Simulator<?, ?, ?> failing(RunOptions flags) throws Exception {
         return flags.simulation().alsoJudging(() -> List.of(new Fails()));
     }
 

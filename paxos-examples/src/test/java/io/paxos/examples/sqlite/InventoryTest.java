@@ -10,7 +10,6 @@ import io.paxos.ReadLevel;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.simulation.SimulationOptions;
 import io.paxos.simulation.StateMachineCheck;
 import io.paxos.testing.TestCluster;
 import io.paxos.typed.Codec;
@@ -43,9 +42,7 @@ class InventoryTest {
     @Test
     void survivesCrashesAndSimulatedClusters() {
         CHECK.assertRecovers();
-        CHECK.with(SimulationOptions.DEFAULT.withNodes(3, 3).withLoad(60, 2_000))
-                .withSeeds(1, 1)
-                .assertGoodInClusters();
+        CHECK.withSeeds(1, 1).assertGoodInClusters();
     }
 
     @Test

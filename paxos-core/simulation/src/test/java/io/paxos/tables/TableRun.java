@@ -1,0 +1,260 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.tables;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.Snapshot;
+import io.paxos.StateMachine;
+import io.paxos.internal.node.client.CommandOutcome;
+import io.paxos.internal.simulation.SimulationOptions;
+import io.paxos.internal.simulation.client.OperationPayload;
+import io.paxos.internal.simulation.fault.FaultInjector;
+import io.paxos.internal.simulation.fault.MembershipFaults;
+import io.paxos.internal.simulation.node.SimulatedNode;
+import io.paxos.internal.simulation.property.Agreement;
+import io.paxos.internal.simulation.property.EqualState;
+import io.paxos.internal.simulation.property.ExactlyOnce;
+import io.paxos.internal.simulation.property.Judges;
+import io.paxos.internal.simulation.property.SameResults;
+import io.paxos.internal.simulation.property.StopsOnlyForCause;
+import io.paxos.internal.simulation.trace.Trace;
+import io.paxos.internal.simulation.trace.TraceEvent;
+import io.paxos.internal.simulation.world.EventRecorder;
+import io.paxos.internal.simulation.world.RunConfig;
+import io.paxos.internal.simulation.world.RunOverrides;
+import io.paxos.internal.simulation.world.SimulatedCluster;
+import io.paxos.internal.simulation.world.VirtualTimeScheduler;
+import io.paxos.internal.tables.batch.CallEnd;
+import io.paxos.internal.tables.runtime.ReadCaptures;
+import io.paxos.internal.tables.state.BatchSender;
+import io.paxos.internal.tables.state.TableReplica;
+import io.paxos.model.Entry;
+import io.paxos.model.NodeId;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One simulated run of tables: random calls on all nodes, under the faults that the seed draws. Afterwards, every node
+ * must win contended rows, and the history must pass {@link TableHistory}.
+ */
+final class TableRun {
+    private static final long SLICE_MICROS = 10_000;
+    private static final long SETTLE_MICROS = 120_000_000;
+    private static final int CALLS = 300;
+
+    /** Passes the events of each command to the history. */
+    final class ObservedReplica implements StateMachine {
+        final TableReplica replica = new TableReplica(Long.MAX_VALUE);
+
+        @Override
+        public byte[] apply(Entry entry) {
+            byte[] result = replica.apply(entry);
+            if (!history.onApplied(entry)) {
+                cluster.reportViolation("SameEvents", "replicas emit different events at " + entry.position());
+            }
+            return result;
+        }
+
+        @Override
+        public OptionalLong digest() {
+            return replica.digest();
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return replica.snapshot();
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            replica.restore(in);
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return replica.query(query);
+        }
+    }
+
+    final SimulatedCluster cluster;
+    final TableHistory history;
+
+    /** The number of calls by the kind of their end. */
+    final Map<String, Integer> ends = new TreeMap<>();
+
+    private final SplittableRandom random;
+    private final int keys;
+    private final long retentionMillis;
+    private final boolean hasSmallHeaps;
+    private final Map<NodeId, SimulatedTables> tablesByNode = new TreeMap<>();
+    private final List<TableHistory.Call> requests = new ArrayList<>();
+
+    private boolean hasFaults = true;
+    private long lastOperation;
+
+    TableRun(long seed) {
+        var scheduler = new VirtualTimeScheduler(seed);
+        var config = new RunConfig(
+                SimulationOptions.DEFAULT,
+                scheduler.newRandom(),
+                scheduler.independentRandom("config"),
+                RunOverrides.NONE);
+        var recorder = new EventRecorder(
+                scheduler,
+                new Trace(0),
+                new Judges(List.of(
+                        new Agreement(),
+                        new ExactlyOnce(),
+                        new SameResults(),
+                        new EqualState(),
+                        new StopsOnlyForCause())));
+        this.random = scheduler.independentRandom("tables");
+        this.keys = 2 << random.nextInt(5);
+        this.retentionMillis = random.nextBoolean() ? 100 : 60_000;
+        this.hasSmallHeaps = random.nextInt(5) == 0;
+        this.history = new TableHistory(retentionMillis);
+        this.cluster = new SimulatedCluster(scheduler, recorder, config, ObservedReplica::new);
+    }
+
+    /** Throws an {@link AssertionError} for any violation. */
+    void execute() {
+        var faults = new FaultInjector(cluster);
+        var membership = new MembershipFaults(cluster);
+        long faultMicros = cluster.config().faultPhaseMicros();
+        cluster.begin();
+        faults.begin();
+        membership.begin();
+        for (int left = CALLS; left > 0; ) {
+            int burst = 1 + random.nextInt(8);
+            cluster.scheduler().after(random.nextLong(1, faultMicros), () -> callAtRandomNodes(burst));
+            left -= burst;
+        }
+        runUntil(faultMicros, () -> false);
+        membership.end();
+        faults.end();
+        hasFaults = false;
+        cluster.record(new TraceEvent.FaultsEnded(cluster.nowMicros()));
+        runUntil(1_000_000, () -> false);
+        runUntil(SETTLE_MICROS, () -> cluster.hasConverged() && membership.unfinishedChange() == null);
+        contend();
+        assertTrue(runUntil(SETTLE_MICROS, cluster::hasConverged), "the replicas have not converged");
+        cluster.recordEnd();
+        requireNoViolation();
+        checkFinalState(history.check());
+    }
+
+    private boolean runUntil(long micros, BooleanSupplier isDone) {
+        for (long left = micros; left > 0 && !isDone.getAsBoolean(); left -= SLICE_MICROS) {
+            cluster.runFor(SLICE_MICROS);
+            requireNoViolation();
+        }
+        return isDone.getAsBoolean();
+    }
+
+    private void requireNoViolation() {
+        assertFalse(
+                cluster.recorder().hasViolation(),
+                () -> "" + cluster.recorder().judges().violation());
+    }
+
+    boolean hasFaults() {
+        return hasFaults;
+    }
+
+    private void callAtRandomNodes(int count) {
+        SimulatedNode node = cluster.drawNode(random);
+        for (int i = 0; i < count; i++) {
+            node = random.nextInt(3) == 0 ? cluster.drawNode(random) : node;
+            if (node.isUp() && !node.isWitness()) {
+                callAt(tablesOf(node));
+            }
+        }
+    }
+
+    private void callAt(SimulatedTables tables) {
+        TableScript script = TableScript.draw(random, keys);
+        long timeoutMillis = random.nextLong(20, 4_000);
+        int kind = random.nextInt(10);
+        if (kind == 0) {
+            tables.read(invoke(new TableScript(script.seed(), keys, false, false), null), timeoutMillis);
+        } else if (kind <= 2 && !requests.isEmpty()) {
+            TableHistory.Call first = requests.get(requests.size() - 1 - random.nextInt(Math.min(3, requests.size())));
+            tables.update(invoke(first.script, first.request), timeoutMillis);
+        } else if (kind <= 4) {
+            requests.add(invoke(script, "request " + requests.size()));
+            tables.update(requests.get(requests.size() - 1), timeoutMillis);
+        } else {
+            tables.update(invoke(script, null), timeoutMillis);
+        }
+    }
+
+    private TableHistory.Call invoke(TableScript script, @Nullable String request) {
+        return history.invoke(script, request, cluster.nowMicros());
+    }
+
+    private SimulatedTables tablesOf(SimulatedNode node) {
+        return tablesByNode.compute(node.id(), (id, tables) -> {
+            if (tables != null && tables.runsOn(node.process())) {
+                return tables;
+            }
+            long budgetBytes = hasSmallHeaps ? random.nextLong(2_000, 8_000) : 1 << 20;
+            var sender = new BatchSender(id.number(), budgetBytes, retentionMillis);
+            return new SimulatedTables(this, node, sender, random.split());
+        });
+    }
+
+    /** All members change the same few rows at once. No call may time out. */
+    private void contend() {
+        int earlier = history.calls().size();
+        for (SimulatedNode node : cluster.liveMembers()) {
+            for (int i = 0; i < 5 && node.isUp() && node.mustServeClients() && !node.isWitness(); i++) {
+                tablesOf(node).update(invoke(new TableScript(random.nextLong(), 2, true, false), null), 60_000);
+            }
+        }
+        List<TableHistory.Call> calls =
+                history.calls().subList(earlier, history.calls().size());
+        assertTrue(
+                runUntil(59_000_000, () -> calls.stream().allMatch(call -> call.endedMicros > 0)),
+                "an update starves without faults");
+    }
+
+    void submit(SimulatedNode node, byte[] command, long timeoutMillis, Consumer<CommandOutcome> listener) {
+        node.submit(OperationPayload.of(++lastOperation, command), timeoutMillis, listener::accept);
+    }
+
+    void onEnd(TableHistory.Call call, TableHistory.End end, @Nullable String answer) {
+        call.end = end;
+        call.answer = answer;
+        call.endedMicros = cluster.nowMicros();
+        ends.merge(end.name(), 1, Integer::sum);
+    }
+
+    void onFailure(TableHistory.Call call, CallEnd failure) {
+        onEnd(call, failure instanceof CallEnd.Unknown ? TableHistory.End.OPEN : TableHistory.End.NO_EFFECT, null);
+        ends.merge(failure.getClass().getSimpleName(), 1, Integer::sum);
+    }
+
+    private void checkFinalState(TableModel expected) {
+        for (SimulatedNode node : cluster.liveMembers()) {
+            if (node.isUp() && !node.isWitness() && node.appliedSlot() == cluster.appliedSlot()) {
+                TableReplica replica = ((ObservedReplica) node.process().stateMachine()).replica;
+                Rows rows = new Rows(new TableDeclarations(), new ReadCaptures(replica, 1).open(), table -> {});
+                for (int table = 0; table < TableScript.TABLES.size(); table++) {
+                    var all = new TableScript.Range(table, 0, keys, false, keys);
+                    assertEquals(expected.scan(all), TableScript.storeOf(rows).scan(all), "the final state");
+                }
+            }
+        }
+    }
+}
