@@ -56,6 +56,12 @@ module io.paxos {
             io.paxos.transport.netty;
     exports io.paxos.internal.facade to
             io.paxos.transport.netty;
+    exports io.paxos.internal.facade.host to
+            io.paxos.transport.netty;
+    exports io.paxos.internal.facade.node to
+            io.paxos.transport.netty;
+    exports io.paxos.internal.facade.routed to
+            io.paxos.transport.netty;
     exports io.paxos.internal.group to
             io.paxos.simulation;
     exports io.paxos.internal.group.exchange to

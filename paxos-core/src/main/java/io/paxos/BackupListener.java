@@ -19,6 +19,6 @@ public interface BackupListener {
 
     /** Reports a finding that does not stop the operation, such as skipped damage. The default logs it. */
     default void warning(String text) {
-        LoggerFactory.getLogger(Backup.class).warn("backup or restore: {}", text);
+        LoggerFactory.getLogger("io.paxos.Backup").warn("backup or restore: {}", text);
     }
 }

@@ -6,7 +6,7 @@ public final class CommandLostException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    CommandLostException(String message) {
+    public CommandLostException(String message) {
         super(message);
     }
 

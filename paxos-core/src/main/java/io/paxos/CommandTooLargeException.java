@@ -6,7 +6,7 @@ public final class CommandTooLargeException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    CommandTooLargeException(String message) {
+    public CommandTooLargeException(String message) {
         super(message);
     }
 

@@ -4,8 +4,6 @@ package io.paxos;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.internal.journal.SegmentedJournal;
-import io.paxos.internal.node.failure.ApplyFailure;
-import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.FailureFile;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.Position;
@@ -39,10 +37,20 @@ public final class FailedCommand {
         SKIP
     }
 
-    private final ApplyFailure failure;
+    private final Position position;
+    private final String checksum;
+    private final List<byte[]> commands;
+    private final String exception;
+    private final boolean isPartOfTransaction;
 
-    FailedCommand(ApplyFailure failure) {
-        this.failure = failure;
+    /** Creates a value with the results of the methods of the same names, for example for a fake node. */
+    public FailedCommand(
+            Position position, String checksum, List<byte[]> commands, String exception, boolean isPartOfTransaction) {
+        this.position = position;
+        this.checksum = checksum;
+        this.commands = commands.stream().map(byte[]::clone).toList();
+        this.exception = exception;
+        this.isPartOfTransaction = isPartOfTransaction;
     }
 
     /**
@@ -54,16 +62,17 @@ public final class FailedCommand {
     public static Optional<FailedCommand> readFrom(Path directory) throws IOException {
         var storage = new FileStorage(directory);
         checkIo(SegmentedJournal.isFormatted(storage), "directory " + directory + " holds no log of a node");
-        return Optional.ofNullable(FailureFile.readFailureFrom(storage)).map(FailedCommand::new);
+        return Optional.ofNullable(FailureFile.readFailureFrom(storage))
+                .map(failure -> failure.describeWith(FailedCommand::new));
     }
 
     public Position position() {
-        return failure.position();
+        return position;
     }
 
     /** Returns eight hexadecimal digits, which are equal on all members. They confirm which command a skip means. */
     public String checksum() {
-        return failure.checksumText();
+        return checksum;
     }
 
     /**
@@ -71,7 +80,7 @@ public final class FailedCommand {
      * {@link TransactionalStateMachine#check} has thrown for a part of a transaction.
      */
     public List<byte[]> commands() {
-        return failure.call().commands().stream().map(byte[]::clone).toList();
+        return commands.stream().map(byte[]::clone).toList();
     }
 
     /**
@@ -79,12 +88,12 @@ public final class FailedCommand {
      * machine, returns the reason for that.
      */
     public String exception() {
-        return failure.skip().reason();
+        return exception;
     }
 
     /** Returns whether the command belongs to a committed transaction. A skip then needs force, and breaks it. */
     public boolean isPartOfTransaction() {
-        return failure.call().kind() == FailedCall.Kind.PART;
+        return isPartOfTransaction;
     }
 
     @Override

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.host.HostMetrics;
+import io.paxos.internal.facade.host.LocalHost;
 import io.paxos.internal.facade.node.CommitTimeOptions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -404,15 +406,17 @@ public final class HostBuilder<M extends StateMachine> {
      * @throws NodeStartException if the directory or the transport cannot be opened
      */
     public PaxosHost<M> start() {
-        PaxosHost<M> host = prepare();
-        var unused = host.runtime();
+        LocalHost<M> host = LocalHost.prepare(HostSetup.check(this), leaderTasks);
+        var unused = host.deferredStart().get();
         return host;
     }
 
-    /** Checks the settings, and returns a host that starts at its first use. */
-    PaxosHost<M> prepare() {
-        PaxosHost<M> host = new PaxosHost<>(HostSetup.check(this));
-        host.start.whenStarted(started -> host.runtime().leaderTasks.begin(host));
-        return host;
+    /**
+     * Checks the settings, and returns a host that starts at its first use, like {@link NodeBuilder#prepare}.
+     *
+     * @throws IllegalArgumentException if a setting is missing or invalid
+     */
+    public PaxosHost<M> prepare() {
+        return LocalHost.prepare(HostSetup.check(this), leaderTasks);
     }
 }

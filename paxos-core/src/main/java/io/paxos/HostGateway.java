@@ -1,57 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-
-/** What an endpoint for remote clients needs from a {@link PaxosHost}. Thread-safe. No method blocks. */
-public interface HostGateway {
-    /** The service under which {@link HostLayout#addresses} lists a host's endpoint for {@code PaxosClient}. */
-    String CLIENT_SERVICE = "client";
-
-    /**
-     * Returns the gateway of the group's running replica, or empty. Each start of a replica has its own. The call
-     * starts a dormant replica, but does not wait for it.
-     */
-    Optional<ClientGateway> group(int number);
-
-    /** Like {@link #group}, but does not count as a use. See {@link HostBuilder#dormantAfter}. */
-    default Optional<ClientGateway> runningGroup(int number) {
-        return group(number);
-    }
-
-    /** Runs a quick action when a replica from {@link #group} has ended, or at once if it no longer runs. */
-    void runAtEnd(int group, ClientGateway replica, Runnable action);
-
-    /** Returns the gateway of group 0, which identifies the cluster. It accepts no commands of clients. */
-    ClientGateway placement();
-
-    ClusterLayout layout();
-
-    /** Returns a layout with all changes that were complete before the call. Fails if group 0 has no quorum. */
-    CompletableFuture<ClusterLayout> confirmedLayout();
-
-    /** Returns whether the groups may run transactions and send messages. Once true, it stays true. */
-    default boolean hasTransactions() {
-        return false;
-    }
-
-    /**
-     * Enables transactions if all hosts support them, and brings the {@link #layout} up to date.
-     *
-     * @return empty after success. Otherwise the obstacle at the timeout, such as the hosts that need an upgrade
-     */
-    default CompletableFuture<Optional<String>> prepareTransactions(Duration timeout) {
-        return CompletableFuture.completedFuture(Optional.of("this host runs no transactions"));
-    }
-
-    /**
-     * Stores the endpoint's address in the layout, unless the application has advertised one. A wildcard becomes the
-     * host of the transport.
-     */
-    void advertiseClientAddress(String address);
-
-    /** Adds an endpoint's problems to the host's health, until the result is run. */
-    Runnable register(EndpointStatus endpoint);
-}
+/**
+ * The access of an endpoint for remote clients to a host. Get it from {@link PaxosHost#clients}, and pass it on
+ * unchanged. An endpoint refuses any other implementation.
+ */
+public interface HostGateway {}

@@ -41,6 +41,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and checks a {@link HostBuilder}, and derives the builders of the host's nodes from it. */
 final class HostSetup implements HostConfiguration.Nodes {
@@ -88,18 +89,18 @@ final class HostSetup implements HostConfiguration.Nodes {
     private Map<String, String> comparedSettings = Map.of();
 
     private HostSetup(HostBuilder<?> builder) {
-        cluster = NodeConfiguration.requirePresent("cluster", builder.cluster);
+        cluster = NodeSetup.requirePresent("cluster", builder.cluster);
         int nameLength = cluster.name().length();
         var unused = SettingsAtFault.checking(
                 "cluster",
                 () -> AllowedRange.require("cluster", nameLength, "characters", 1, GroupName.CLUSTER_LENGTH_MAX));
-        node = NodeConfiguration.requirePresent("node", builder.node);
-        directory = NodeConfiguration.requirePresent("directory", builder.directory);
-        transport = NodeConfiguration.requirePresent("transport", builder.transport);
+        node = NodeSetup.requirePresent("node", builder.node);
+        directory = NodeSetup.requirePresent("directory", builder.directory);
+        transport = NodeSetup.requirePresent("transport", builder.transport);
         formatIfEmpty = builder.formatIfEmpty;
         join = builder.join || builder.rejoin;
         hosts = SettingsAtFault.checking(
-                "hosts", () -> plannedHosts(NodeConfiguration.requirePresent("hosts", builder.hosts), builder.zones));
+                "hosts", () -> plannedHosts(NodeSetup.requirePresent("hosts", builder.hosts), builder.zones));
         eachReplica = builder.eachReplica;
         template = adjustedBuilder(builder.eachReplica, 0);
     }
@@ -113,7 +114,7 @@ final class HostSetup implements HostConfiguration.Nodes {
         PlacementSettings settings = SettingsAtFault.checking(
                 "groups",
                 () -> new PlacementSettings(
-                        NodeConfiguration.requirePresent("groups", builder.groups), builder.replicas, template.alpha));
+                        NodeSetup.requirePresent("groups", builder.groups), builder.replicas, template.alpha));
         if (!join && hosts.size() < builder.replicas) {
             throw SettingsAtFault.mark(
                     new IllegalArgumentException("hosts: " + builder.hosts + " are too few for " + builder.replicas
@@ -122,7 +123,7 @@ final class HostSetup implements HostConfiguration.Nodes {
         }
         requireConcurrency("snapshotWritersMax", builder.snapshotWritersMax);
         AllowedRange.require("backlogBytesMax", backlogBytesMax(builder), BACKLOG_BYTES_MIN, 1L << 40);
-        CheckedConfiguration replica = NodeConfiguration.check(template.cluster(cluster)
+        CheckedConfiguration replica = NodeSetup.check(template.cluster(cluster)
                 .node(node)
                 .voters(node)
                 .directory(directory)
@@ -130,8 +131,7 @@ final class HostSetup implements HostConfiguration.Nodes {
                 .stateMachine(Entry::command)
                 .witness(builder.witness)
                 .witnessDropsLog(false));
-        comparedSettings =
-                NodeConfiguration.comparedSettings(template, builder.time.check(template.electionTimeoutMin));
+        comparedSettings = NodeSetup.comparedSettings(template, builder.time.check(template.electionTimeoutMin));
         AllowedRange.require("stateBytesMax", builder.stateBytesMax, "bytes", 1, Long.MAX_VALUE);
         AllowedRange.require("meteredGroupsMax", builder.meteredGroupsMax.orElse(0), 0, PlacementSettings.GROUPS_MAX);
         return new HostConfiguration<>(
@@ -146,7 +146,7 @@ final class HostSetup implements HostConfiguration.Nodes {
                 builder.meteredGroupsMax,
                 builder.stateBytesMax,
                 builder.stateBytes,
-                List.copyOf(builder.leaderTasks),
+                builder.leaderTasks.size(),
                 template.localReaders,
                 template.submitTimeout,
                 CallbackDispatcher.INLINE.equals(template.completionExecutor) ? null : template.completionExecutor,
@@ -253,7 +253,11 @@ final class HostSetup implements HostConfiguration.Nodes {
     }
 
     @Override
-    public NodeBuilder placement(boolean isNewHost) {
+    public CheckedConfiguration placement(boolean isNewHost, Transport link, StateMachine machine) {
+        return NodeSetup.check(placementBuilder(isNewHost).transport(link).stateMachine(machine));
+    }
+
+    private NodeBuilder placementBuilder(boolean isNewHost) {
         NodeBuilder builder = PaxosNode.builder()
                 .cluster(cluster)
                 .node(node)
@@ -283,18 +287,22 @@ final class HostSetup implements HostConfiguration.Nodes {
     }
 
     @Override
-    public NodeBuilder replica(HostPorts.ReplicaStart start) {
+    public CheckedConfiguration replica(
+            HostPorts.ReplicaStart start, Path files, Transport link, @Nullable StateMachine machine) {
         NodeBuilder replica = adjustedBuilder(eachReplica, start.group());
         if (start.isWitness()) {
             replica.witness(true).snapshotEveryBytes(WITNESS_SNAPSHOT_EVERY_BYTES);
         } else {
             replica.witnessDropsLog(false); // All hosts may share their adjustments.
         }
-        return replica.cluster(start.cluster())
+        replica.stateMachine = machine;
+        return NodeSetup.check(replica.directory(files)
+                .transport(link)
+                .cluster(start.cluster())
                 .node(node)
                 .voters(start.contacts().voters())
                 .alpha(start.contacts().alpha())
                 .formatIfEmpty(false)
-                .join(true);
+                .join(true));
     }
 }

@@ -6,17 +6,22 @@ import java.util.List;
 
 /**
  * One start of a group's replica on this host. After the replica has moved, restarted or become dormant, its node
- * refuses all calls, and its state machine is outdated. So look the group up for each use, with {@link PaxosHost#group}
- * or {@link PaxosHost#wakeGroup}.
+ * refuses all calls, and its state machine is outdated. So look the group up for each use, with
+ * {@link PaxosHost#group}.
  *
  * <p>If the replica moves away, the outcomes of its open commands are unknown. Commands sent through {@link
  * PaxosHost#log} continue on another replica. A replica ignores {@link StateMachine#appliesQuickly}, so that a hanging
  * state machine blocks no other.
- *
- * @param node the replica. Only the host closes it and changes its membership
- * @param stateMachine the state. Read it only inside {@link PaxosNode#read}
  */
-public record HostedGroup<M extends StateMachine>(int number, PaxosNode node, M stateMachine) {
+public interface HostedGroup<M extends StateMachine> {
+    /** Returns the group's number. */
+    int number();
+
+    /** Returns the replica. Only the host closes it and changes its membership. */
+    PaxosNode node();
+
+    /** Returns the state. Read it only inside {@link PaxosNode#read}. */
+    M stateMachine();
 
     /**
      * Checks that a split has neither paused these keys, nor given them to another group. Call it first inside each
@@ -28,23 +33,17 @@ public record HostedGroup<M extends StateMachine>(int number, PaxosNode node, M 
      * @param keys empty if the read concerns all keys of the group
      * @throws KeyMovedException if the state of a key is outdated or missing here
      */
-    public void requireKeys(List<byte[]> keys) {
-        node.local().keys.requireServed(keys);
-    }
+    void requireKeys(List<byte[]> keys);
 
     /**
      * Returns the hash slots that this replica serves as of its applied state. During a split, they can differ from
      * those in the {@link ClusterLayout}. Any thread may call this method.
      */
-    public HashSlotRange servedHashSlots() {
-        return node.local().keys.served();
-    }
+    HashSlotRange servedHashSlots();
 
     /**
      * Returns whether a transaction has locked any key, as of the applied state. A command or read without keys would
      * then wait. The answer can change at once, so use it only as a hint. Any thread may call this method.
      */
-    public boolean hasLocks() {
-        return node.local().keys.hasLocks();
-    }
+    boolean hasLocks();
 }

@@ -13,11 +13,11 @@ public final class InvalidCommandException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    InvalidCommandException(String message) {
+    public InvalidCommandException(String message) {
         super(message);
     }
 
-    InvalidCommandException(String message, Throwable cause) {
+    public InvalidCommandException(String message, Throwable cause) {
         super(message, cause);
     }
 

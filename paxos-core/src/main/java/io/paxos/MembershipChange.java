@@ -1,19 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.internal.node.apply.NodeAddress;
-import io.paxos.internal.node.driver.member.MembershipEdits;
-import io.paxos.internal.node.driver.member.MembershipEdits.Edit;
-import io.paxos.internal.node.driver.member.MembershipEdits.EditKind;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
-import io.paxos.transport.Transport;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +28,24 @@ import org.jspecify.annotations.Nullable;
  * cannot be applied to the base version, the node refuses them as {@link MembershipOutcome.Reason#INVALID}.
  */
 public final class MembershipChange {
+    /**
+     * One step of a change.
+     *
+     * @param node {@link NodeId#NONE} for {@link Kind#REMOVE_ALL_VOTERS}
+     */
+    public record Edit(Kind kind, NodeId node) {
+        /** The method that has added the step. {@link MembershipChange#voters} first removes all voters. */
+        public enum Kind {
+            ADD,
+            ADD_WITNESS,
+            ADD_LEARNER,
+            REMOVE,
+            REMOVE_ALL_VOTERS,
+            REPLACE,
+            PROMOTE,
+            DEMOTE
+        }
+    }
 
     private final long baseVersion;
     private final List<Edit> edits;
@@ -68,7 +83,7 @@ public final class MembershipChange {
 
     /** Adds a voter. A new node is first added as a learner to catch up, so the membership version rises by two. */
     public MembershipChange add(NodeId node) {
-        return with(EditKind.ADD, node);
+        return with(Edit.Kind.ADD, node);
     }
 
     /** Adds a voter with its {@link #address}. */
@@ -78,7 +93,7 @@ public final class MembershipChange {
 
     /** Like {@link #add(NodeId)}, for a node that runs as a {@linkplain NodeBuilder#witness witness}. */
     public MembershipChange addWitness(NodeId node) {
-        return with(EditKind.ADD_WITNESS, node);
+        return with(Edit.Kind.ADD_WITNESS, node);
     }
 
     /** Like {@link #addWitness(NodeId)}, with the address at which the members reach the node. */
@@ -88,7 +103,7 @@ public final class MembershipChange {
 
     /** Adds a learner. */
     public MembershipChange addLearner(NodeId node) {
-        return with(EditKind.ADD_LEARNER, node);
+        return with(Edit.Kind.ADD_LEARNER, node);
     }
 
     /** Adds a learner with its {@link #address}. */
@@ -98,7 +113,7 @@ public final class MembershipChange {
 
     /** Removes a voter or a learner. */
     public MembershipChange remove(NodeId node) {
-        return with(EditKind.REMOVE, node);
+        return with(Edit.Kind.REMOVE, node);
     }
 
     /**
@@ -106,7 +121,7 @@ public final class MembershipChange {
      * {@link NodeBuilder#rejoin}.
      */
     public MembershipChange replace(NodeId node) {
-        return with(EditKind.REPLACE, node);
+        return with(Edit.Kind.REPLACE, node);
     }
 
     /** Removes a member and adds a voter. If both ids are equal, calls {@link #replace(NodeId)}. */
@@ -121,17 +136,17 @@ public final class MembershipChange {
 
     /** Makes a learner a voter. */
     public MembershipChange promote(NodeId node) {
-        return with(EditKind.PROMOTE, node);
+        return with(Edit.Kind.PROMOTE, node);
     }
 
     /** Makes a voter a learner. */
     public MembershipChange demote(NodeId node) {
-        return with(EditKind.DEMOTE, node);
+        return with(Edit.Kind.DEMOTE, node);
     }
 
     /** Makes exactly these nodes the voters, and removes the other voters. The other learners stay. */
     public MembershipChange voters(Collection<NodeId> voters) {
-        MembershipChange change = with(EditKind.REMOVE_ALL_VOTERS, NodeId.NONE);
+        MembershipChange change = with(Edit.Kind.REMOVE_ALL_VOTERS, NodeId.NONE);
         for (NodeId voter : voters) {
             change = change.add(voter);
         }
@@ -163,32 +178,30 @@ public final class MembershipChange {
         return new MembershipChange(baseVersion, edits, addresses, quorums, true);
     }
 
-    private MembershipChange with(EditKind kind, NodeId node) {
-        List<Edit> all = new ArrayList<>(edits);
-        all.add(new Edit(kind, Objects.requireNonNull(node, "node"), ""));
-        return new MembershipChange(baseVersion, all, addresses, quorums, force);
+    /** Returns the steps in the order of the calls. */
+    public List<Edit> edits() {
+        return List.copyOf(edits);
     }
 
-    /** Returns the driver's form of this change, or throws {@link IllegalArgumentException} if it is malformed. */
-    MembershipEdits toRequest(Transport transport) {
-        if (baseVersion == 0) {
-            throw new IllegalArgumentException(
-                    "the change is based on version 0, which means that no membership was known;"
-                            + " use the status of a member");
-        }
-        addresses.forEach((node, address) -> {
-            NodeAddress.requireValid(address);
-            if (!address.isEmpty()) {
-                transport.checkAddress(address);
-            }
-            if (edits.stream().noneMatch(edit -> edit.node().equals(node))) {
-                throw new IllegalArgumentException("the change has an address for " + node + ", but does not edit it");
-            }
-        });
-        List<Edit> editsWithAddresses = edits.stream()
-                .map(edit -> new Edit(edit.kind(), edit.node(), addresses.getOrDefault(edit.node(), "")))
-                .toList();
-        return new MembershipEdits(baseVersion, editsWithAddresses, quorums, force);
+    /** Returns the addresses that the change sets, by node. */
+    public Map<NodeId, String> addresses() {
+        return Collections.unmodifiableMap(addresses);
+    }
+
+    /** Returns the new quorums, or empty if the change sets none. */
+    public Optional<QuorumSystem> quorums() {
+        return Optional.ofNullable(quorums);
+    }
+
+    /** Returns whether {@link #force} was called. */
+    public boolean isForced() {
+        return force;
+    }
+
+    private MembershipChange with(Edit.Kind kind, NodeId node) {
+        List<Edit> all = new ArrayList<>(edits);
+        all.add(new Edit(kind, Objects.requireNonNull(node, "node")));
+        return new MembershipChange(baseVersion, all, addresses, quorums, force);
     }
 
     @Override

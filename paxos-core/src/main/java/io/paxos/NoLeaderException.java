@@ -6,7 +6,7 @@ public final class NoLeaderException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    NoLeaderException(String message) {
+    public NoLeaderException(String message) {
         super(message);
     }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.internal.facade.DeferredStart;
-import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.facade.node.CommitTimeOptions;
 import io.paxos.internal.facade.node.ListenerPair;
 import io.paxos.internal.facade.node.LocalNode;
@@ -58,7 +56,6 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #build()} checks the values. Its exception names the setting, the value and the allowed range.
  */
 public final class NodeBuilder {
-
     @Nullable
     ClusterId cluster;
 
@@ -854,15 +851,6 @@ public final class NodeBuilder {
     }
 
     /**
-     * Checks all settings and returns an immutable copy.
-     *
-     * @throws IllegalArgumentException if a value is missing or out of range
-     */
-    public NodeConfiguration build() {
-        return new NodeConfiguration(NodeConfiguration.check(this));
-    }
-
-    /**
      * Starts the node. It opens the directory, recovers the log, records this start and opens the transport. The node
      * may still be replaying its log when this method returns. See {@link PaxosNode#awaitReady}.
      *
@@ -872,17 +860,19 @@ public final class NodeBuilder {
      *     {@link #rejoin}
      */
     public PaxosNode start() {
-        PaxosNode node = prepare();
-        var unused = node.local();
+        LocalNode node = LocalNode.prepare(NodeSetup.check(this));
+        var unused = node.deferredStart().get();
         return node;
     }
 
-    /** Checks the settings, and returns a node that starts at its first use. */
-    PaxosNode prepare() {
-        CheckedConfiguration checked = NodeConfiguration.check(this);
-        var node =
-                new PaxosNode(new DeferredStart<>(() -> LocalNode.start(checked), checked.transport()::close), checked);
-        node.start.whenStarted(local -> local.introduceToMachine(node));
-        return node;
+    /**
+     * Checks the settings, and returns a node that starts at its first use. That call then fails as {@link #start}
+     * does. A framework can thus inject the node before the state machine runs. {@code cluster}, {@code node},
+     * {@code whileLeading} and {@code close} do not start it.
+     *
+     * @throws IllegalArgumentException if a setting is missing or invalid
+     */
+    public PaxosNode prepare() {
+        return LocalNode.prepare(NodeSetup.check(this));
     }
 }

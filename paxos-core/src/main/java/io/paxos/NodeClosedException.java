@@ -12,11 +12,11 @@ public final class NodeClosedException extends PaxosException {
     private final boolean isRemoved;
 
     /** @param detail the detail of a refusal or a failed read */
-    NodeClosedException(String detail) {
+    public NodeClosedException(String detail) {
         this(detail, RefusalTexts.causeOf(detail) == RefusalCause.NODE_REMOVED);
     }
 
-    NodeClosedException(String message, boolean isRemoved) {
+    public NodeClosedException(String message, boolean isRemoved) {
         super(message);
         this.isRemoved = isRemoved;
     }

@@ -13,7 +13,7 @@ public final class NodeFailedException extends PaxosException {
 
     private final boolean mayHaveBeenApplied;
 
-    NodeFailedException(String message, @Nullable Throwable cause, boolean mayHaveBeenApplied) {
+    public NodeFailedException(String message, @Nullable Throwable cause, boolean mayHaveBeenApplied) {
         super(message);
         this.mayHaveBeenApplied = mayHaveBeenApplied;
         if (cause != null) {

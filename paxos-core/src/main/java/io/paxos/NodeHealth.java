@@ -1,37 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.internal.base.health.Problem;
 import java.util.List;
 
 /** The health of a node, for liveness and readiness probes. It is determined without contacting other nodes. */
-public final class NodeHealth {
-
-    private final boolean live;
-    private final boolean ready;
-    private final List<Problem> problems;
-    private final List<String> reasons;
-
-    NodeHealth(boolean live, boolean ready, List<Problem> problems) {
-        this.live = live;
-        this.ready = ready;
-        this.problems = List.copyOf(problems);
-        this.reasons = Problem.texts(problems);
-    }
-
-    List<Problem> problems() {
-        return problems;
-    }
-
+public interface NodeHealth {
     /** Whether the node is running. A node that was closed or has failed must be restarted. */
-    public boolean isLive() {
-        return live;
-    }
+    boolean isLive();
 
     /** Whether a command submitted now is likely to succeed: see {@link PaxosNode#awaitReady}. */
-    public boolean isReady() {
-        return ready;
-    }
+    boolean isReady();
 
     /**
      * Returns the reasons why the node is not live or not ready. A ready node also reports problems here: a slow disk
@@ -39,15 +17,11 @@ public final class NodeHealth {
      * vote, a mistake in the configured members, a stopped consumer, or a task that fails or hangs, such as a
      * snapshot.
      */
-    public List<String> reasons() {
-        return reasons;
-    }
+    List<String> reasons();
 
-    @Override
-    public String toString() {
-        return (live ? "live" : "dead")
-                + (ready ? ", ready" : ", not ready")
-                + (reasons.isEmpty() ? "" : ": ")
-                + String.join("; ", reasons);
-    }
+    /**
+     * Returns the causes of the {@link #reasons}, such as {@code no_leader}, each once. Decide by these codes, because
+     * the wording of a reason may change in any version. {@code docs/reference/health-codes.md} lists them.
+     */
+    List<String> codes();
 }

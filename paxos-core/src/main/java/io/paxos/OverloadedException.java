@@ -9,7 +9,7 @@ public final class OverloadedException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    OverloadedException(String message) {
+    public OverloadedException(String message) {
         super(message);
     }
 

@@ -2,34 +2,14 @@
 package io.paxos;
 
 import io.paxos.internal.base.jvm.OldestVersions;
-import io.paxos.internal.facade.ApiAccess;
-import io.paxos.internal.facade.DeferredStart;
-import io.paxos.internal.facade.ReleaseConfirmation;
-import io.paxos.internal.facade.backup.NodeBackup;
-import io.paxos.internal.facade.node.CheckedConfiguration;
-import io.paxos.internal.facade.node.CommandSkips;
-import io.paxos.internal.facade.node.LocalNode;
-import io.paxos.internal.facade.node.NodeMBean;
-import io.paxos.internal.facade.node.NodeStarter;
-import io.paxos.internal.node.driver.failure.SkipRequest;
-import io.paxos.internal.node.runtime.LocalCommands;
-import io.paxos.model.ClusterId;
-import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
-import io.paxos.transport.RestartHazard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,53 +31,24 @@ import org.jspecify.annotations.Nullable;
  * same directory. Its threads are daemon threads, so the process ends when {@code main} returns. Call
  * {@link #awaitEnd()} to prevent that.
  *
+ * <p>You can wrap or fake this interface. The library's admin server, endpoint and metrics accept a wrapper that
+ * forwards {@link #clients} and {@link #metrics}. They refuse a fake.
+ *
  * <p>Callbacks of its futures may block. See {@link NodeBuilder#completionExecutor}.
  *
  * <p>The JDK Flight Recorder gets the events {@code paxos.Force}, {@code paxos.Election}, {@code paxos.Snapshot} and
  * {@code paxos.ApplyStall}.
  */
-public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseable {
-
-    static {
-        ApiAccess.install(new PackageAccess());
-    }
-
-    final DeferredStart<LocalNode> start;
-    private final NodeConfiguration configuration;
-    private final Object metricsLock = new Object();
-    private @Nullable NodeMetrics metrics;
-
-    PaxosNode(LocalNode local) {
-        this(DeferredStart.done(local), local.configuration());
-    }
-
-    PaxosNode(DeferredStart<LocalNode> start, CheckedConfiguration checked) {
-        this.start = start;
-        this.configuration = new NodeConfiguration(checked);
-    }
+public interface PaxosNode extends ReplicatedLog, PaxosServer {
 
     /**
      * Returns a builder for a node.
      *
      * @throws IllegalStateException if the application's SLF4J is older than 1.7
      */
-    public static NodeBuilder builder() {
+    static NodeBuilder builder() {
         OldestVersions.requireSlf4j();
         return new NodeBuilder();
-    }
-
-    /**
-     * Formats the directory of a member. The directory receives the cluster's name, the node's id and an incarnation,
-     * which is a random id that distinguishes it from the node's earlier directories.
-     *
-     * <p>Format a voter only once. A voter on a new directory has forgotten its promises, so the other members refuse
-     * its votes. See {@link NodeBuilder#rejoin}.
-     *
-     * @param directory a directory that is missing or has no journal. Unrelated files such as {@code lost+found} stay
-     * @throws NodeStartException if the directory holds any part of a journal, or cannot be written
-     */
-    public static void format(Path directory, ClusterId cluster, NodeId node) {
-        NodeStarter.format(directory, cluster, node);
     }
 
     /**
@@ -105,9 +56,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * how to limit the commands in flight with a semaphore.
      */
     @Override
-    public CompletableFuture<byte[]> submit(byte[] command) {
-        return submit(command, configuration.submitTimeout());
-    }
+    CompletableFuture<byte[]> submit(byte[] command);
 
     /**
      * Submits a command without blocking. Any node accepts commands and forwards them to the leader. If there is no
@@ -138,15 +87,11 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *     {@link NodeFailedException}
      */
     @Override
-    public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return local().submitter.submit(command, timeout);
-    }
+    CompletableFuture<byte[]> submit(byte[] command, Duration timeout);
 
     /** Calls {@link #submitAll(List, Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
     @Override
-    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands) {
-        return submitAll(commands, configuration.submitTimeout());
-    }
+    List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands);
 
     /**
      * Submits the commands in order, each like {@link #submit(byte[], Duration)}. The node is woken only once, so the
@@ -157,15 +102,11 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @return one future for each command, in the same order
      */
     @Override
-    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
-        return local().submitter.submitAll(commands, timeout);
-    }
+    List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout);
 
     /** Calls {@link #execute(byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
     @Override
-    public CompletableFuture<Outcome> execute(byte[] command) {
-        return execute(command, configuration.submitTimeout());
-    }
+    CompletableFuture<Outcome> execute(byte[] command);
 
     /**
      * Submits a command like {@link #submit(byte[], Duration)}, but returns the outcome as a value. The future never
@@ -185,9 +126,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * }</pre>
      */
     @Override
-    public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        return local().submitter.execute(command, timeout);
-    }
+    CompletableFuture<Outcome> execute(byte[] command, Duration timeout);
 
     /**
      * Looks up a command whose outcome was unknown. If this node is still sending the command, the lookup waits for the
@@ -198,14 +137,10 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @return a future that never fails. It holds {@link Outcome.Unknown} if the outcome is still unknown
      */
     @Override
-    public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
-        return local().submitter.ask(token, timeout);
-    }
+    CompletableFuture<Outcome> ask(CommandToken token, Duration timeout);
 
-    /** Returns the interface for a server of remote clients. */
-    public ClientGateway clients() {
-        return local().gateway;
-    }
+    /** Returns the value that an endpoint for remote clients needs. A wrapper must return it unchanged. */
+    ClientGateway clients();
 
     /**
      * Submits a command and waits for its result. If the node is overloaded, the call first waits for capacity.
@@ -218,9 +153,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @throws PaxosException for the reasons that {@link #submit(byte[], Duration)} lists
      */
     @Override
-    public byte[] submitAndWait(byte[] command, Duration timeout) {
-        return local().submitAndWait(command, timeout, LocalCommands::submitWhenAdmitted);
-    }
+    byte[] submitAndWait(byte[] command, Duration timeout);
 
     /**
      * Submits a command and waits for its outcome. See {@link #execute(byte[], Duration)}. Waits for capacity
@@ -229,17 +162,12 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @throws InterruptedException if the caller is interrupted. The command may still take effect
      */
     @Override
-    public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
-        local().prepareToBlock();
-        return LocalNode.awaitOutcome(local().submitter.execute(command, timeout, LocalCommands::submitWhenAdmitted));
-    }
+    Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException;
 
     // ---- reads ----------------------------------------------------------------------------------------------
 
     /** Calls {@link #read(ReadLevel, Supplier, Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
-    public <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(ReadLevel level, Supplier<R> reader) {
-        return local().read(level, reader);
-    }
+    <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(ReadLevel level, Supplier<R> reader);
 
     /**
      * Reads this node's state machine as soon as its state satisfies the level. Any node can read, and nothing is
@@ -253,39 +181,21 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *     a lease expired, or if it must wait for a lock or a proposal. If it throws an {@link Error}, the node stops
      * @param timeout 1 ms to 1 day
      */
-    public <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(
-            ReadLevel level, Supplier<R> reader, Duration timeout) {
-        return local().read(level, reader, timeout);
-    }
-
-    /**
-     * Declares that only commands with these keys can change the result of the running {@link #read}. Call it inside
-     * the reader. It has the meaning of {@link KeyedStateMachine#dependsOnlyOnKeys}, and several calls add their keys.
-     *
-     * @param keys called only if a local reader has commands in flight. No keys mean that any command can matter
-     */
-    public void dependOnlyOn(Supplier<List<byte[]>> keys) {
-        local().dependOnlyOn(keys);
-    }
+    <R extends @Nullable Object> CompletableFuture<ReadResult<R>> read(
+            ReadLevel level, Supplier<R> reader, Duration timeout);
 
     /** Calls {@link #catchUp(Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
-    public CompletableFuture<ReadResult<@Nullable Void>> catchUp() {
-        return local().catchUp();
-    }
+    CompletableFuture<ReadResult<@Nullable Void>> catchUp();
 
     /**
      * Completes when this node has applied every command that had completed before the call. It works and fails like a
      * linearizable {@link #read}, but it reads no state, and so waits for no lock of a transaction.
      */
-    public CompletableFuture<ReadResult<@Nullable Void>> catchUp(Duration timeout) {
-        return local().catchUp(timeout);
-    }
+    CompletableFuture<ReadResult<@Nullable Void>> catchUp(Duration timeout);
 
     /** Calls {@link #query(ReadLevel, byte[], Duration)} with the configured {@link NodeBuilder#submitTimeout}. */
     @Override
-    public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
-        return query(level, query, configuration.submitTimeout());
-    }
+    CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query);
 
     /**
      * Calls {@link #read(ReadLevel, Supplier, Duration)} with {@link StateMachine#query} as the reader.
@@ -293,9 +203,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @param query the node copies it before this method returns
      */
     @Override
-    public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
-        return local().query(level, query, timeout);
-    }
+    CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout);
 
     /**
      * Queries the state machine and waits for the answer. Rethrows an exception of {@link StateMachine#query}.
@@ -304,22 +212,11 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @throws InterruptedException if the caller is interrupted
      */
     @Override
-    public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
-            throws InterruptedException {
-        local().prepareToBlock();
-        return LocalNode.await(query(level, query, timeout));
-    }
-
-    @Override
-    public Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        return local().watch(query, listener);
-    }
+    ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout) throws InterruptedException;
 
     /** Returns the reader of this node's log. It allows 256 open reads. */
     @Override
-    public LogReader reader() {
-        return local().reader();
-    }
+    LogReader reader();
 
     // ---- leadership -------------------------------------------------------------------------------------------------
 
@@ -330,16 +227,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * <p>Right after an election, the last commands of the old leader may not be applied yet. {@link #whileLeading}
      * waits for them.
      */
-    public boolean isLeader() {
-        return status().role() == NodeStatus.Role.LEADING
-                && local().runtime().serviceState().actsAsLeader();
-    }
-
-    @Override
-    public boolean awaitRelease(int release, Duration timeout) throws InterruptedException {
-        local().prepareToBlock();
-        return ReplicatedLog.super.awaitRelease(release, timeout);
-    }
+    boolean isLeader();
 
     /**
      * Runs a task whenever this node leads. The task starts after the node has applied the commands of all earlier
@@ -358,10 +246,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *
      * @return an action that stops and removes the task, without waiting for it
      */
-    public Runnable whileLeading(LeaderTask task) {
-        Objects.requireNonNull(task, "task");
-        return start.registerWhenStarted(running -> running.whileLeading(task));
-    }
+    Runnable whileLeading(LeaderTask task);
 
     // ---- lifecycle and administration -------------------------------------------------------------------------------
 
@@ -375,9 +260,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @throws NodeFailedException if the node has failed
      */
     @Override
-    public void awaitReady(Duration timeout) {
-        local().awaitReady(timeout);
-    }
+    void awaitReady(Duration timeout);
 
     /**
      * Waits until the node has been closed or has failed, and its shutdown is complete. Call it at the end of {@code
@@ -388,9 +271,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @throws IllegalStateException if the caller is a thread of this node
      */
     @Override
-    public NodeEnd awaitEnd() throws InterruptedException {
-        return local().awaitEnd();
-    }
+    NodeEnd awaitEnd() throws InterruptedException;
 
     /**
      * Returns whether the node has failed, and a restart would fail again or do harm. A supervisor should then leave it
@@ -401,14 +282,7 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * exception from a {@link DiskStateMachine} counts as a disk error.
      */
     @Override
-    public boolean needsOperator() {
-        return local().needsOperator();
-    }
-
-    @Override
-    public CompletableFuture<Void> confirmRelease(int release, Duration timeout) {
-        return ReleaseConfirmation.start(local(), release, false, timeout);
-    }
+    boolean needsOperator();
 
     /**
      * Takes a snapshot, or joins the one in progress. The node then trims the log up to the previous snapshot. A node
@@ -419,41 +293,25 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *     continues in both cases. An {@link IllegalStateException} means that the node has applied nothing yet,
      *     waits at a {@link #failedCommand}, or has stopped
      */
-    public CompletableFuture<Long> snapshot() {
-        return local().snapshot();
-    }
+    CompletableFuture<Long> snapshot();
 
     /**
      * Writes a backup that includes every command that was acknowledged before the call. Blocks. The node confirms with
      * a quorum that it is up to date, within {@link NodeBuilder#submitTimeout}. It then takes a {@link #snapshot}, and
-     * calls {@link Backup#copy(Path, Path)}.
+     * calls {@link Backup#copy}.
      *
      * @param file a place outside the node's directory. It replaces an older backup of this cluster atomically
      * @throws IOException if the node has stopped or is cut off, or the copy fails
      */
     @Override
-    public BackupReport backup(Path file) throws IOException, InterruptedException {
-        return NodeBackup.write(local(), file);
-    }
+    BackupReport backup(Path file) throws IOException, InterruptedException;
 
     /**
      * Returns the command at which this node waits, because its state machine has thrown, or because the command has
      * ended earlier processes. It is empty during the short pause for an automatic skip. For a node that has stopped
      * there, use {@link FailedCommand#readFrom}.
      */
-    public Optional<FailedCommand> failedCommand() {
-        return Optional.ofNullable(local().runtime().failure()).map(view -> new FailedCommand(view.failure()));
-    }
-
-    /**
-     * Returns whether this node has applied the switch to the formats of version 0.7. Every command that is submitted
-     * afterwards follows the switch in the log. The answer never returns to false, but a restarted node first has to
-     * load its state. Any thread may call this, and it takes no lock. Internal: applications must not depend on it.
-     */
-    @Internal
-    public boolean usesNewFormats() {
-        return local().runtime().usesNewFormats();
-    }
+    Optional<FailedCommand> failedCommand();
 
     /**
      * Makes all members continue without the {@link #failedCommand}. Each returns to its state from before the command.
@@ -468,18 +326,14 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *     {@link IllegalStateException} that names the reason for a refusal, or with an {@link UnknownOutcomeException}
      * @throws IllegalArgumentException if the checksum is malformed
      */
-    public CompletableFuture<@Nullable Void> skipCommand(Position position, String checksum) {
-        return CommandSkips.skip(local(), position, checksum, SkipRequest.Scope.ONE);
-    }
+    CompletableFuture<@Nullable Void> skipCommand(Position position, String checksum);
 
     /**
      * Like {@link #skipCommand}, and this node then also skips each further command that throws an exception of the
      * same class on all members. The series ends with another exception, after a minute without a failure, or when this
      * node stops. It never uses force.
      */
-    public CompletableFuture<@Nullable Void> skipCommandSeries(Position position, String checksum) {
-        return CommandSkips.skip(local(), position, checksum, SkipRequest.Scope.SERIES);
-    }
+    CompletableFuture<@Nullable Void> skipCommandSeries(Position position, String checksum);
 
     /**
      * Like {@link #skipCommand}, but refused only if a voter is known to have applied the command, or runs without
@@ -488,14 +342,10 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *
      * <p>The refusal names a running voter that has not failed at the command. If it makes no progress, stop it.
      */
-    public CompletableFuture<@Nullable Void> forceSkipCommand(Position position, String checksum) {
-        return CommandSkips.skip(local(), position, checksum, SkipRequest.Scope.FORCED);
-    }
+    CompletableFuture<@Nullable Void> forceSkipCommand(Position position, String checksum);
 
     /** Transfers leadership to the most suitable voter. See {@link #transferLeadership(NodeId)}. */
-    public CompletableFuture<NodeId> transferLeadership() {
-        return local().runtime().transferLeadership(null);
-    }
+    CompletableFuture<NodeId> transferLeadership();
 
     /**
      * Transfers leadership from this node to another voter. The node finishes its slots in flight, and then asks the
@@ -507,15 +357,13 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      *     {@link NodeBuilder#completionExecutor}
      * @throws IllegalArgumentException if the target is this node or not a voter
      */
-    public CompletableFuture<NodeId> transferLeadership(NodeId target) {
-        return local().transferLeadership(target);
-    }
+    CompletableFuture<NodeId> transferLeadership(NodeId target);
 
     /**
      * Changes the members or quorums while the cluster serves commands. Any member accepts the request. Start new nodes
      * with {@link NodeBuilder#join} first. Keep old nodes running until the outcome is {@link MembershipOutcome.Done}.
      *
-     * <p>A new member first fetches the state. Its {@link NodeStatus#snapshotProgress()} shows how far it is. The
+     * <p>A new member first fetches the state. {@link MemberStatus#snapshotPercent} shows how far it is. The
      * transfer slows down while the sender or the receiver writes its log slowly. If the state machines are saturated,
      * the leader may delay writes, to about twice their latency. A member that is still too slow waits for its vote,
      * and the leader's health reports that. If this node stops meanwhile, submit the same change through another one.
@@ -524,57 +372,18 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @return a future that never fails. It completes on the {@link NodeBuilder#completionExecutor}
      * @throws UnsupportedOperationException if the node belongs to a {@link PaxosHost}
      */
-    public CompletableFuture<MembershipOutcome> changeMembership(MembershipChange change, Duration timeout) {
-        return local().changeMembership(change, timeout);
-    }
+    CompletableFuture<MembershipOutcome> changeMembership(MembershipChange change, Duration timeout);
 
     /** Returns the current leader, or empty if this node knows none or has stopped. Never blocks. */
     @Override
-    public Optional<NodeId> leader() {
-        return local().leader();
-    }
+    Optional<NodeId> leader();
 
     /** Returns the latest status. Never blocks, and also works after the node has stopped. */
-    public NodeStatus status() {
-        return local().status();
-    }
+    NodeStatus status();
 
-    /** Returns the cluster's name. */
+    /** Returns the node's metrics. The first call starts the measurements for {@link ServerMetrics#figures}. */
     @Override
-    public ClusterId cluster() {
-        return configuration.cluster();
-    }
-
-    @Override
-    public NodeId node() {
-        return configuration.node();
-    }
-
-    @Override
-    public boolean isReady() {
-        return health().isReady();
-    }
-
-    /** Returns the totals since this node started. Never blocks. */
-    public NodeCounts counts() {
-        return local().counts();
-    }
-
-    /** Registers an observer of this node's timings, and returns an action that removes it. */
-    public Runnable observe(NodeTimings timings) {
-        return local().observe(timings);
-    }
-
-    /** Returns the node's metrics. The first call starts the measurements for {@link NodeMetrics#figures}. */
-    @Override
-    public NodeMetrics metrics() {
-        synchronized (metricsLock) {
-            if (metrics == null) {
-                metrics = new NodeMetrics(local());
-            }
-            return metrics;
-        }
-    }
+    ServerMetrics metrics();
 
     /**
      * Offers the metrics as read-only attributes of the MBean {@code io.paxos:type=Node,cluster=…,node=…}.
@@ -582,50 +391,14 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @return an action that removes the MBean; the node runs it when it stops
      * @throws IllegalStateException if an MBean with this name is already registered
      */
-    public Runnable registerMBean() {
-        Runnable unregister = NodeMBean.register(cluster(), status().node(), metrics()::all, this::observe);
-        local().runtime().runAtEnd(unregister);
-        return unregister;
-    }
-
-    /** Returns the counters of the transport by name. */
-    public Map<String, Long> transportCounters() {
-        return configuration.transport().counterValues();
-    }
-
-    /**
-     * Returns the time of day that a majority of the voters confirms, even if this machine's clock is wrong. Use it to
-     * turn a date into a duration. Never blocks. Unlike a commit time, it can decrease.
-     *
-     * @return empty while no majority confirms a time. Without {@link NodeBuilder#commitTime}, members compare no
-     *     clocks, and the result is this machine's time
-     */
-    public Optional<Instant> timeOfDay() {
-        return local().timeOfDay();
-    }
-
-    /** Returns the usable space of the data directory at the last periodic check, or empty if that failed. */
-    public OptionalLong diskFreeBytes() {
-        return local().diskFreeBytes();
-    }
+    Runnable registerMBean();
 
     /**
      * Returns the node's health. Never blocks and contacts no other node. The node is live but not ready if its state
      * machine has not returned for 10 seconds, or its protocol logic has not run for 2 seconds.
      */
     @Override
-    public NodeHealth health() {
-        return local().health();
-    }
-
-    /**
-     * Returns the problems of the transport and the endpoints that would take effect at a restart. {@link #health} has
-     * their details. Never blocks.
-     */
-    @Override
-    public Set<RestartHazard> restartHazards() {
-        return local().restartHazards();
-    }
+    NodeHealth health();
 
     /**
      * Stops the node within a few seconds and closes its transport. Further calls have no effect.
@@ -637,16 +410,5 @@ public final class PaxosNode implements ReplicatedLog, PaxosServer, AutoCloseabl
      * @throws UnsupportedOperationException if the node belongs to a {@link PaxosHost}
      */
     @Override
-    public void close() {
-        start.forbidStart().ifPresent(LocalNode::close);
-    }
-
-    /** Returns the settings with which this node was started. */
-    public NodeConfiguration configuration() {
-        return configuration;
-    }
-
-    LocalNode local() {
-        return start.get();
-    }
+    void close();
 }

@@ -3,18 +3,16 @@ package io.paxos;
 
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
-import io.paxos.transport.RestartHazard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A running {@link PaxosNode} or {@link PaxosHost}, as monitoring and operations see it. Code that takes this type,
  * such as a health check or a backup job, works with one log and with groups. Thread-safe.
  */
-public sealed interface PaxosServer extends AutoCloseable permits PaxosNode, PaxosHost {
+public interface PaxosServer extends AutoCloseable {
     /** Returns the cluster's name. */
     ClusterId cluster();
 
@@ -35,9 +33,6 @@ public sealed interface PaxosServer extends AutoCloseable permits PaxosNode, Pax
      * @throws NodeFailedException if the server has failed
      */
     void awaitReady(Duration timeout);
-
-    /** Returns the problems of the transport and the endpoints that would take effect at a restart. Never blocks. */
-    Set<RestartHazard> restartHazards();
 
     /** Returns the metrics. The first call starts their measurement. */
     ServerMetrics metrics();

@@ -9,7 +9,7 @@ public final class ReadRefusedException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    ReadRefusedException(String message) {
+    public ReadRefusedException(String message) {
         super(message);
     }
 

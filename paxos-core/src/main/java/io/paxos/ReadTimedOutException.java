@@ -6,7 +6,7 @@ public final class ReadTimedOutException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    ReadTimedOutException(String message) {
+    public ReadTimedOutException(String message) {
         super(message);
     }
 

@@ -19,7 +19,7 @@ public final class UnknownOutcomeException extends PaxosException {
     private final long boot;
     private final long sequence;
 
-    UnknownOutcomeException(String message, SessionId session, long boot, long sequence) {
+    public UnknownOutcomeException(String message, SessionId session, long boot, long sequence) {
         super(message);
         this.session = session;
         this.boot = boot;

@@ -171,7 +171,7 @@ class AcrossGroupsTest {
     void aMessageArrivesOnceAndARefusedOneReturns() throws Exception {
         try (var hosts = start(3)) {
             PaxosHost<Accounts> host = hosts.host(1);
-            host.createGroup(7, TIMEOUT).join();
+            host.createGroupIfAbsent(7, TIMEOUT).join();
             host.submit(add(ANN, 1_000)).join();
             List<String> targets =
                     List.of(BOB, AMY, "7", "8", Accounts.nameIn("closed", HIGH), Accounts.nameIn("invalid", HIGH));
@@ -198,7 +198,7 @@ class AcrossGroupsTest {
                     .hosts(1)
                     .groups(groupsWithKeys)
                     .start()) {
-                hosts.host(1).createGroup(7, TIMEOUT).join();
+                hosts.host(1).createGroupIfAbsent(7, TIMEOUT).join();
                 ReplicatedLog tenant = hosts.host(1).log(7);
                 tenant.submit(add(ANN, 10)).join();
 

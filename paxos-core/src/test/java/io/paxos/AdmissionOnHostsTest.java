@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand.Part;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
@@ -135,8 +136,8 @@ class AdmissionOnHostsTest {
                 assertInstanceOf(TransactionOutcome.Committed.class, transact(host, "one", TIMEOUT));
             }
 
-            ClientGateway coordinator =
-                    cluster.host(1).group(1).orElseThrow().node().clients();
+            SessionGateway coordinator = SessionGateway.of(
+                    cluster.host(1).group(1).orElseThrow().node().clients());
             var parts = List.of(new Part(1, List.of(bytes("one"))), new Part(2, List.of(bytes("ten"))));
             var ofClient = new Command(
                     Command.Kind.TRANSACTION,

@@ -430,7 +430,7 @@ class AgreedReleaseTest {
                     () -> cluster.replica(1).stateMachine().newCommands.get() == 1);
 
             host.splitGroup(1, WAIT);
-            host.createGroup(9, WAIT).join();
+            host.createGroupIfAbsent(9, WAIT).join();
             assertTrue(host.awaitRelease(2, WAIT));
             assertEquals(2, releaseSeenBy(host.log(9), OLD));
         }

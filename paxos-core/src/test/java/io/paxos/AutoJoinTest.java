@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.base.health.Problem;
-import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
 import java.nio.file.Files;
@@ -72,7 +72,7 @@ class AutoJoinTest {
         cluster.kill(cluster.node(3));
         PaxosNode replacement = startEmpty(3, "n1,n2,n3");
 
-        var probes = ApiAccess.api().probesOf(replacement);
+        var probes = RunningServers.of(replacement).probes();
         eventually(
                 "the vote",
                 () -> votes(replacement) && probes.admissionObstacles().isEmpty());
@@ -165,7 +165,7 @@ class AutoJoinTest {
 
         assertEquals(
                 List.of("this node has no vote yet"),
-                ApiAccess.api().probesOf(fourth).admissionObstacles().stream()
+                RunningServers.of(fourth).probes().admissionObstacles().stream()
                         .map(Problem::text)
                         .toList());
     }

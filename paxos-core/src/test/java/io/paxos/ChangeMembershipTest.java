@@ -13,6 +13,8 @@ import io.paxos.MembershipOutcome.Done;
 import io.paxos.MembershipOutcome.Reason;
 import io.paxos.MembershipOutcome.Refused;
 import io.paxos.MembershipOutcome.Unknown;
+import io.paxos.internal.facade.SessionGateway;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
@@ -179,13 +181,14 @@ class ChangeMembershipTest {
         assertEquals(ids(1, 2, 3), membership(2).voters());
         assertTrue(membership(2).complete());
         assertEquals(done, complete(3, change));
-        assertTrue(third.status().snapshotSlot() > 0);
+        assertTrue(DetailedStatus.of(third.status()).snapshotSlot() > 0);
         assertEquals(
                 Optional.of("third:7101"),
                 membership(2).member(id(3)).orElseThrow().address());
-        eventually(
-                "the client address spreads",
-                () -> cluster.node(1).clients().clientAddress(id(3)).equals(Optional.of("third:7001")));
+        eventually("the client address spreads", () -> SessionGateway.of(
+                        cluster.node(1).clients())
+                .clientAddress(id(3))
+                .equals(Optional.of("third:7001")));
         eventually("the leader knows every lag", () -> cluster.leader().status().membership().members().stream()
                 .allMatch(member -> member.reachable() && member.lagSlots().equals(OptionalLong.of(0))));
         stop(1);
@@ -266,7 +269,7 @@ class ChangeMembershipTest {
                 }));
         eventually("the listener is notified", () -> events.contains("removed"));
         assertEquals(List.of("[n1, n2]", "removed"), events);
-        assertTrue(removed.clients().isRemoved());
+        assertTrue(SessionGateway.of(removed.clients()).isRemoved());
         assertTrue(removed.health().toString().startsWith("live, not ready: this node was removed"));
 
         cluster.restart(removed);
@@ -407,7 +410,9 @@ class ChangeMembershipTest {
         Path empty = directory.resolve("empty");
         PaxosNode wiped =
                 start(4, builder -> builder.join(false).voters(ids(2, 3, 4)).directory(empty));
-        eventually("the members refuse it", () -> wiped.status().refusedBy().isPresent());
+        eventually(
+                "the members refuse it",
+                () -> DetailedStatus.of(wiped.status()).refusedBy().isPresent());
         stop(4);
         start(4, builder -> builder.join(false)
                 .voters(ids(2, 3, 4))

@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.SessionGateway;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.Command.Kind;
 import io.paxos.internal.session.SessionOpening;
@@ -75,7 +77,7 @@ class ClientSessionsTest {
         }
     }
 
-    private static Command open(ClientGateway through, long timeoutMillis) {
+    private static Command open(SessionGateway through, long timeoutMillis) {
         byte[] payload = SessionOpening.at(through.agreedTimeMillis(), 1, 2, timeoutMillis)
                 .encode();
         return new Command(Kind.SESSION_OPEN, CLIENT, 1, 1, 0, payload);
@@ -92,8 +94,8 @@ class ClientSessionsTest {
     @Test
     void aClientThatMovesLearnsTheFirstResultsAndNothingTakesEffectTwice() throws Exception {
         try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
-            ClientGateway one = cluster.node(1).clients();
-            ClientGateway two = cluster.node(2).clients();
+            SessionGateway one = SessionGateway.of(cluster.node(1).clients());
+            SessionGateway two = SessionGateway.of(cluster.node(2).clients());
             Told first = new Told();
             one.attach(CLIENT, 1, first);
             eventually("the attachment is confirmed", () -> first.due.equals(List.of(1L)));
@@ -129,7 +131,7 @@ class ClientSessionsTest {
     @Test
     void anIdleSessionExpiresAndItsCommandsHaveNoEffect() {
         try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
-            ClientGateway gateway = cluster.node(2).clients();
+            SessionGateway gateway = SessionGateway.of(cluster.node(2).clients());
             Told told = new Told();
             gateway.attach(CLIENT, 1, told);
             Command opening = open(gateway, 1_000);
@@ -148,7 +150,7 @@ class ClientSessionsTest {
     @Test
     void gatewayRefusesNodeSessionsAndInternalOrOversizedCommands() {
         try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
-            ClientGateway gateway = cluster.node(1).clients();
+            SessionGateway gateway = SessionGateway.of(cluster.node(1).clients());
             assertThrows(IllegalArgumentException.class, () -> gateway.attach(new SessionId(1, 7), 1, new Told()));
             assertThrows(
                     IllegalArgumentException.class,
@@ -164,7 +166,7 @@ class ClientSessionsTest {
     void gatewayRefusesAPredecessorBeforeTheUpgrade() {
         try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
             cluster.node(1).submit(bytes("x")).join();
-            ClientGateway gateway = cluster.node(1).clients();
+            SessionGateway gateway = SessionGateway.of(cluster.node(1).clients());
 
             assertTrue(gateway.submit(commands(2, 2)));
             assertFalse(gateway.submit(List.of(Command.deferrable(CLIENT, 3, 2, 1, bytes("x")))));
@@ -178,7 +180,7 @@ class ClientSessionsTest {
             Outcome.Done done = assertInstanceOf(Outcome.Done.class, outcome);
             assertEquals("1", text(done.result()));
             assertTrue(done.position().slot() > 0);
-            NodeStatus status = cluster.node(2).status();
+            DetailedStatus status = DetailedStatus.of(cluster.node(2).status());
             SessionId session =
                     new SessionId(status.node().number(), status.incarnation().bits());
             CommandToken token = new CommandToken(session, status.boot(), 2);

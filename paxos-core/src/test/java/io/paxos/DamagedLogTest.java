@@ -14,6 +14,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.paxos.internal.facade.node.DetailedStatus;
+import io.paxos.internal.facade.node.JournalFinding;
 import io.paxos.internal.journal.JournalOptions;
 import io.paxos.internal.journal.SegmentedJournal;
 import io.paxos.internal.model.Ballot;
@@ -132,7 +134,8 @@ class DamagedLogTest {
         NodeStatus[] last = new NodeStatus[1];
         eventually(node.status().node() + " has repaired its log", () -> {
             last[0] = node.status();
-            return last[0].heldUpAt().isEmpty() && last[0].unknownSlots().isEmpty();
+            return DetailedStatus.of(last[0]).heldUpAt().isEmpty()
+                    && DetailedStatus.of(last[0]).unknownSlots().isEmpty();
         });
         return last[0];
     }
@@ -202,15 +205,15 @@ class DamagedLogTest {
         long slot;
         try (var cluster = start(3)) {
             slot = fill(cluster, 3);
-            assertEquals(List.of(), cluster.node(1).status().journalDamage());
-            assertEquals(List.of(), cluster.node(1).status().unknownSlots());
+            assertEquals(List.of(), DetailedStatus.of(cluster.node(1).status()).journalDamage());
+            assertEquals(List.of(), DetailedStatus.of(cluster.node(1).status()).unknownSlots());
         }
         assertTrue(flipNeedle(2) >= 1);
         try (var cluster = start(3)) {
             awaitReady(cluster, 3);
             assertEquals(NEEDLE, cluster.machine(cluster.node(2)).bySlot.get(slot));
-            NodeStatus status = awaitRepair(cluster.node(2));
-            assertEquals(List.of(), cluster.node(1).status().journalDamage());
+            DetailedStatus status = DetailedStatus.of(awaitRepair(cluster.node(2)));
+            assertEquals(List.of(), DetailedStatus.of(cluster.node(1).status()).journalDamage());
             List<JournalFinding> damage = status.journalDamage();
             assertTrue(damage.size() >= 1, damage::toString);
             JournalFinding finding = damage.get(0);
@@ -240,7 +243,8 @@ class DamagedLogTest {
                 int node = number;
                 eventually(
                         "n" + node + " is held up",
-                        () -> isHeldUpAt(slot, cluster.node(node).status()));
+                        () -> isHeldUpAt(
+                                slot, DetailedStatus.of(cluster.node(node).status())));
             }
             List<String> said = IntStream.rangeClosed(1, 3)
                     .mapToObj(number -> "n" + number + ": stalled at slot " + slot + ": ")
@@ -265,15 +269,18 @@ class DamagedLogTest {
         }
     }
 
-    private static boolean isHeldUpAt(long slot, NodeStatus status) {
+    private static boolean isHeldUpAt(long slot, DetailedStatus status) {
         boolean next = status.knownChosen() < slot || status.applied() == slot - 1;
         return next && status.heldUpAt().equals(OptionalLong.of(slot));
     }
 
     private static void assertStandsStill(TestCluster<Placing> cluster, int number, long slot) {
         PaxosNode node = cluster.node(number);
-        assertEquals(List.of(new SlotRange(slot, slot)), node.status().unknownSlots());
-        JournalFinding finding = node.status().journalDamage().get(0);
+        assertEquals(
+                List.of(new SlotRange(slot, slot)),
+                DetailedStatus.of(node.status()).unknownSlots());
+        JournalFinding finding =
+                DetailedStatus.of(node.status()).journalDamage().get(0);
         assertEquals(List.of(new SlotRange(slot, slot)), finding.unknown());
         assertEquals(List.of(), finding.refilled());
         assertTrue(cluster.machine(cluster.node(number)).bySlot.lastKey() < slot);
@@ -348,10 +355,11 @@ class DamagedLogTest {
         }
         try (var cluster = start(3)) {
             eventually("a node reports slot 2", () -> IntStream.rangeClosed(1, 3)
-                    .anyMatch(number -> isHeldUpAt(2, cluster.node(number).status())
+                    .anyMatch(number -> isHeldUpAt(
+                                    2, DetailedStatus.of(cluster.node(number).status()))
                             && cluster.node(number).health().reasons().get(0).contains("in slot 2 to damage")));
             for (int number = 1; number <= 3; number++) {
-                NodeStatus status = cluster.node(number).status();
+                DetailedStatus status = DetailedStatus.of(cluster.node(number).status());
                 assertEquals(1, status.knownChosen());
                 assertEquals(List.of(new SlotRange(2, 2)), status.unknownSlots());
                 assertFalse(status.isReady());
@@ -364,7 +372,7 @@ class DamagedLogTest {
             flipVote(A);
             cluster.start(1);
             assertThrows(NoLeaderException.class, () -> cluster.node(1).awaitReady(Duration.ofSeconds(2)));
-            assertEquals(1, cluster.node(1).status().knownChosen());
+            assertEquals(1, DetailedStatus.of(cluster.node(1).status()).knownChosen());
 
             cluster.stop(cluster.node(2));
             flipVote(B);
@@ -372,9 +380,10 @@ class DamagedLogTest {
             awaitReady(cluster, 3);
             for (int number = 1; number <= 3; number++) {
                 int node = number;
-                eventually(
-                        "n" + node + " has no unknown slot",
-                        () -> cluster.node(node).status().unknownSlots().isEmpty());
+                eventually("n" + node + " has no unknown slot", () -> DetailedStatus.of(
+                                cluster.node(node).status())
+                        .unknownSlots()
+                        .isEmpty());
             }
         }
         for (MemberId member : List.of(A, B, C)) {

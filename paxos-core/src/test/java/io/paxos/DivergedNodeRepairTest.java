@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
@@ -133,7 +134,7 @@ class DivergedNodeRepairTest {
                 assertEquals(
                         "on n" + number,
                         Files.readString(comparedStates(directory).get(0)));
-                assertFalse(node.status().divergence().isPresent());
+                assertFalse(DetailedStatus.of(node.status()).divergence().isPresent());
             }
 
             restartAll(cluster, () -> marking("x", false, 2));

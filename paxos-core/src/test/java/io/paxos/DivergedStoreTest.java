@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
@@ -120,8 +121,13 @@ class DivergedStoreTest {
             for (int restarts = 0; restarts < 2; restarts++) {
                 PaxosNode node = cluster.restart(cluster.node(3));
                 node.awaitReady(TIMEOUT);
-                cluster.await("the majority's hashes", () -> node.status().divergences() > 0);
-                assertTrue(node.status().divergence().orElseThrow().contains("result hash"));
+                cluster.await(
+                        "the majority's hashes",
+                        () -> DetailedStatus.of(node.status()).divergences() > 0);
+                assertTrue(DetailedStatus.of(node.status())
+                        .divergence()
+                        .orElseThrow()
+                        .contains("result hash"));
             }
         }
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.Position;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,9 +35,17 @@ class DormancyDutiesTest {
     @Test
     void aWaitingReadAndALeaderTaskKeepTheirReplicasRunning() {
         try (PaxosHost<Accounts> host = DormantRestartsTest.start(builder().dormantAfter(Duration.ofSeconds(1)))) {
-            PaxosNode led = host.wakeGroup(LED_GROUP).join().orElseThrow().node();
+            PaxosNode led = RunningServers.of(host)
+                    .wakeGroup(LED_GROUP)
+                    .join()
+                    .orElseThrow()
+                    .node();
             Runnable removeTask = led.whileLeading(leadership -> () -> {});
-            PaxosNode read = host.wakeGroup(READ_GROUP).join().orElseThrow().node();
+            PaxosNode read = RunningServers.of(host)
+                    .wakeGroup(READ_GROUP)
+                    .join()
+                    .orElseThrow()
+                    .node();
             Position end = read.reader().end().join();
             CompletableFuture<LogPage> page = read.reader().read(end, Duration.ofMinutes(2));
 
@@ -52,7 +61,11 @@ class DormancyDutiesTest {
     @Test
     void anAbandonedBackupKeepsNoReplicaRunning() {
         try (PaxosHost<Accounts> host = DormantRestartsTest.start(builder().dormantAfter(Duration.ofSeconds(1)))) {
-            PaxosNode source = host.wakeGroup(READ_GROUP).join().orElseThrow().node();
+            PaxosNode source = RunningServers.of(host)
+                    .wakeGroup(READ_GROUP)
+                    .join()
+                    .orElseThrow()
+                    .node();
             Internals.localOf(source)
                     .servedBackup
                     .prepare(1, Duration.ofMillis(100), Duration.ofSeconds(30))
@@ -86,7 +99,12 @@ class DormancyDutiesTest {
             CompletableFuture<Long> slot;
             try {
                 host.submit(Accounts.add("ann", 3)).join();
-                slot = host.wakeGroup(group).join().orElseThrow().node().snapshot();
+                slot = RunningServers.of(host)
+                        .wakeGroup(group)
+                        .join()
+                        .orElseThrow()
+                        .node()
+                        .snapshot();
                 awaitInspection(host, 1);
                 assertEquals(List.of(group), runningGroupsOf(host));
             } finally {
@@ -100,7 +118,7 @@ class DormancyDutiesTest {
     /** Uses a further group, so that the host has inspected the running ones when that group becomes dormant. */
     private static void awaitInspection(PaxosHost<?> host, int runningGroups) {
         eventually("the others are dormant", () -> host.runningGroups().size() <= runningGroups);
-        host.wakeGroup(GROUPS).join();
+        RunningServers.of(host).wakeGroup(GROUPS).join();
         eventually("a later group is dormant", () -> Internals.dormantGroupsOf(host)
                 .contains(GROUPS));
     }

@@ -10,8 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.host.agent.HostIdentity;
+import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.internal.storage.FileTree;
 import io.paxos.model.HashSlotRange;
@@ -84,7 +85,8 @@ class DormantFoundingTest {
 
     private Path copyOfGroup2(Path host) throws IOException {
         Path copy = Files.createDirectory(home.resolve("copy"));
-        try (Stream<Path> files = Files.list(PaxosHost.logDirectories(host).get(2))) {
+        try (Stream<Path> files =
+                Files.list(HostFiles.require(host).logDirectories().get(2))) {
             for (Path file : files.toList()) {
                 Files.copy(file, copy.resolve(file.getFileName()));
             }
@@ -142,7 +144,7 @@ class DormantFoundingTest {
         assertEquals(List.of(), reservationsIn(home.resolve("n1")));
         assertEquals(
                 Set.of(0, 1, 2, 3, 4),
-                PaxosHost.logDirectories(home.resolve("n1")).keySet());
+                HostFiles.require(home.resolve("n1")).logDirectories().keySet());
         try (PaxosHost<?> host = start(oneHost())) {
             assertEquals(1, add(host, 3, 1));
         }
@@ -198,14 +200,16 @@ class DormantFoundingTest {
         try (TestHostCluster<Accounts> hosts = threeHosts()) {
             PaxosHost<Accounts> host = hosts.host(1);
             eventually("all claims have arrived", () -> IntStream.rangeClosed(2, GROUPS)
-                    .allMatch(host.runtime().core.dormant()::isUnusedEverywhere));
+                    .allMatch(RunningServers.of(host).runtime.core.dormant()::isUnusedEverywhere));
 
-            assertEquals(Map.of(), host.listTransactions(TIMEOUT).join().uncoveredGroups());
+            assertEquals(
+                    Map.of(),
+                    RunningServers.of(host).listTransactions(TIMEOUT).join().uncoveredGroups());
             assertEquals(Set.of(1), created);
 
             hosts.kill(hosts.host(2));
             eventually("the list asks all groups", () -> {
-                host.listTransactions(TIMEOUT).join();
+                RunningServers.of(host).listTransactions(TIMEOUT).join();
                 return created.size() == GROUPS;
             });
         }
@@ -216,7 +220,7 @@ class DormantFoundingTest {
         try (PaxosHost<?> host = start(oneHost())) {
             assertEquals(5, add(host, 2, 5));
         }
-        new FileTree(PaxosHost.logDirectories(home.resolve("n1")).get(2)).delete("");
+        new FileTree(HostFiles.require(home.resolve("n1")).logDirectories().get(2)).delete("");
         new FileTree(reservationsIn(home.resolve("n1")).get(0)).delete("");
 
         try (PaxosHost<?> host = oneHost().start()) {
@@ -473,14 +477,14 @@ class DormantFoundingTest {
             PaxosHost<Accounts> host = hosts.host(1);
             eventually(
                     "two groups are dormant",
-                    () -> ApiAccess.api().dormantGroupsOf(host).equals(Set.of(3, 4)));
+                    () -> RunningServers.of(host).dormantGroups().equals(Set.of(3, 4)));
 
             assertEquals(1, add(host, 3, 1));
             assertEquals(1, add(host, 4, 1));
 
             eventually(
                     "none is dormant",
-                    () -> ApiAccess.api().dormantGroupsOf(host).isEmpty());
+                    () -> RunningServers.of(host).dormantGroups().isEmpty());
         }
     }
 
@@ -535,7 +539,7 @@ class DormantFoundingTest {
     @Test
     void aGroupThatIsCreatedLaterStartsAtOnce() {
         try (PaxosHost<?> host = start(oneHost())) {
-            host.createGroup(9, TIMEOUT).join();
+            host.createGroupIfAbsent(9, TIMEOUT).join();
 
             eventually("it has started", () -> created.contains(9));
         }

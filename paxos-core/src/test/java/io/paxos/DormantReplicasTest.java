@@ -9,6 +9,7 @@ import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestHostCluster;
@@ -178,11 +179,11 @@ class DormantReplicasTest {
                         .value()));
 
         eventually("a follower is dormant", () -> hosts.hosts().stream().anyMatch(host -> isDormant(host, 5)));
-        long elections = replica.node().counts().elections();
+        long elections = RunningServers.of(replica.node()).counts().elections();
         assertEquals(1, balance(1, accountIn(7)));
         eventually("a group that was used later is dormant", () -> hosts.hosts().stream()
                 .allMatch(host -> isDormant(host, 7)));
-        assertEquals(elections, replica.node().counts().elections());
+        assertEquals(elections, RunningServers.of(replica.node()).counts().elections());
         assertEquals(
                 1,
                 hosts.hosts().stream()

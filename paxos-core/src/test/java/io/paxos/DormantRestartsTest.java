@@ -8,12 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.facade.host.NodeHandle;
 import io.paxos.internal.host.HostParts;
 import io.paxos.internal.host.agent.DormantTable;
 import io.paxos.internal.host.agent.DormantTable.Row;
 import io.paxos.internal.host.agent.ReplicaDirectories;
 import io.paxos.internal.host.runtime.FileHostStorage;
+import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.internal.journal.InspectedJournal;
 import io.paxos.internal.message.Claim;
 import io.paxos.internal.message.Message;
@@ -146,7 +150,7 @@ class DormantRestartsTest {
         try {
             List<ByteBuffer> files = new ArrayList<>();
             for (int group = 1; group <= GROUPS; group++) {
-                Path replica = PaxosHost.logDirectories(directory).get(group);
+                Path replica = HostFiles.require(directory).logDirectories().get(group);
                 files.add(ByteBuffer.wrap(Files.readAllBytes(replica.resolve("identity"))));
             }
             return files;
@@ -269,7 +273,9 @@ class DormantRestartsTest {
         });
         try (PaxosHost<?> host = start(builder.dormantAfter(Duration.ofMinutes(10)))) {
             isBroken.set(true);
-            assertEquals(Optional.empty(), host.wakeGroup(USED_GROUP).get());
+            assertEquals(
+                    Optional.empty(),
+                    RunningServers.of(host).wakeGroup(USED_GROUP).get());
 
             eventually(
                     "the health says so",
@@ -308,7 +314,8 @@ class DormantRestartsTest {
     @Test
     void damageIsFoundWithoutARequest() throws IOException {
         for (int group = 2; group <= GROUPS; group++) { // The checks begin at a random group.
-            Files.delete(PaxosHost.logDirectories(directory).get(group).resolve(InspectedJournal.fileOf(1)));
+            Files.delete(
+                    HostFiles.require(directory).logDirectories().get(group).resolve(InspectedJournal.fileOf(1)));
         }
         try (PaxosHost<?> host = start(builder())) {
             eventually("a replica has failed", () -> !host.failedGroups().isEmpty());
@@ -318,9 +325,9 @@ class DormantRestartsTest {
 
     @Test
     void aFailedReplicaLeavesTheHostReadyForItsDormantOnes() throws Exception {
-        Files.delete(PaxosHost.logDirectories(directory).get(2).resolve(InspectedJournal.fileOf(1)));
+        Files.delete(HostFiles.require(directory).logDirectories().get(2).resolve(InspectedJournal.fileOf(1)));
         try (PaxosHost<?> host = start(builder().dormantAfter(Duration.ofMillis(1)))) {
-            assertEquals(Optional.empty(), host.wakeGroup(2).get());
+            assertEquals(Optional.empty(), RunningServers.of(host).wakeGroup(2).get());
             eventually("no replica runs", () -> host.runningGroups().isEmpty());
 
             assertEquals(Set.of(2), host.failedGroups().keySet());
@@ -358,8 +365,8 @@ class DormantRestartsTest {
         }
         Row row = DormantTable.read(new FileStorage(directory)).rows().get(0);
         assertTrue(directories().matches(row));
-        try (var snapshots =
-                Files.newDirectoryStream(PaxosHost.logDirectories(directory).get(1), "snapshot-*")) {
+        try (var snapshots = Files.newDirectoryStream(
+                HostFiles.require(directory).logDirectories().get(1), "snapshot-*")) {
             for (Path snapshot : snapshots) {
                 flipMiddleBit(snapshot);
             }
@@ -376,21 +383,32 @@ class DormantRestartsTest {
         });
         try (PaxosHost<?> host = start(builder)) {
             host.log(3).reader().hold("index", Position.FIRST).join();
-            var unusedWatch =
-                    host.wakeGroup(4).get().orElseThrow().node().clients().watchApplied(slot -> {});
-            var unusedClient =
-                    host.wakeGroup(6).get().orElseThrow().node().clients().watchLeader(leader -> {});
+            var unusedWatch = SessionGateway.of(RunningServers.of(host)
+                            .wakeGroup(4)
+                            .get()
+                            .orElseThrow()
+                            .node()
+                            .clients())
+                    .watchApplied(slot -> {});
+            var unusedClient = SessionGateway.of(RunningServers.of(host)
+                            .wakeGroup(6)
+                            .get()
+                            .orElseThrow()
+                            .node()
+                            .clients())
+                    .watchLeader(leader -> {});
             GroupLayout eighth = host.layout().group(8).orElseThrow();
             String large = Accounts.nameIn(
                     "x".repeat(60_000), new HashSlotRange(eighth.firstHashSlot(), eighth.hashSlotCount()));
             Collections.nCopies(80, Accounts.add(large, 1))
                     .forEach(command -> host.submit(command).join());
             host.log(USED_GROUP).submit(COMMAND).join(); // This replica closes last.
-            PaxosNode read = host.wakeGroup(7).get().orElseThrow().node();
+            PaxosNode read =
+                    RunningServers.of(host).wakeGroup(7).get().orElseThrow().node();
 
             eventually(
                     "the other replicas are dormant",
-                    () -> host.clients().group(7).isPresent() && dormantCount(host) == GROUPS - 6);
+                    () -> GroupGateways.of(host.clients()).group(7).isPresent() && dormantCount(host) == GROUPS - 6);
             assertTrue(read.health().isLive());
             assertEquals(List.of(1, 3, 4, 6, 7, 8), runningNumbers(host));
         }
@@ -411,7 +429,7 @@ class DormantRestartsTest {
 
     @Test
     void anUndeliveredMessageKeepsItsSenderRunning() throws IOException {
-        Files.delete(PaxosHost.logDirectories(directory).get(2).resolve(InspectedJournal.fileOf(1)));
+        Files.delete(HostFiles.require(directory).logDirectories().get(2).resolve(InspectedJournal.fileOf(1)));
         try (PaxosHost<?> host = start(builder())) {
             host.log(USED_GROUP).submit(Accounts.send("ann", 1, "2")).join();
             NodeHandle<?> sender = Internals.runtimeOf(host).group(USED_GROUP).orElseThrow();
@@ -427,7 +445,7 @@ class DormantRestartsTest {
 
     @Test
     void aReplicaThatWakesOftenAddsNoSegment() throws IOException {
-        Path replica = PaxosHost.logDirectories(directory).get(USED_GROUP);
+        Path replica = HostFiles.require(directory).logDirectories().get(USED_GROUP);
         try (PaxosHost<?> host = start(builder().dormantAfter(Duration.ofMillis(250)))) {
             for (int wakes = 0; wakes < 5; wakes++) {
                 assertEquals(3, balance(host));

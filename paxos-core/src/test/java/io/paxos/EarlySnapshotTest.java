@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.model.HeapDemand;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.internal.storage.FileStorage;
@@ -92,8 +93,8 @@ final class EarlySnapshotTest {
     /** Writes until the node has taken this many further snapshots on its own. */
     private static void writeUntilSnapshots(PaxosNode node, int snapshots) {
         for (int i = 0; i < snapshots; i++) {
-            long before = node.status().snapshotSlot();
-            for (int commands = 0; node.status().snapshotSlot() == before; commands++) {
+            long before = DetailedStatus.of(node.status()).snapshotSlot();
+            for (int commands = 0; DetailedStatus.of(node.status()).snapshotSlot() == before; commands++) {
                 assertTrue(commands < 2_000, "no early snapshot");
                 submit(node, 1);
             }
@@ -133,8 +134,12 @@ final class EarlySnapshotTest {
                 cluster.leader().snapshot().join();
             }
             long regular = cluster.leader().snapshot().join();
-            cluster.await("the log is trimmed", () -> cluster.leader().status().floor() > 0);
-            cluster.await("the status has it", () -> cluster.leader().status().snapshotSlot() == regular);
+            cluster.await(
+                    "the log is trimmed",
+                    () -> DetailedStatus.of(cluster.leader().status()).floor() > 0);
+            cluster.await(
+                    "the status has it",
+                    () -> DetailedStatus.of(cluster.leader().status()).snapshotSlot() == regular);
             writeUntilSnapshots(cluster.leader(), 3);
             long last = submit(cluster.restart(cluster.leader()), 1);
 
@@ -169,7 +174,7 @@ final class EarlySnapshotTest {
             long first = node.snapshot().join();
             cluster.await(
                     "the status shows the snapshot",
-                    () -> cluster.leader().status().snapshotSlot() == first);
+                    () -> DetailedStatus.of(cluster.leader().status()).snapshotSlot() == first);
             writeUntilSnapshots(node, 2);
             node = cluster.restart(node);
             long last = submit(node, 1);
@@ -178,14 +183,14 @@ final class EarlySnapshotTest {
             long second = node.snapshot().join();
             cluster.await(
                     "the log begins after the first snapshot",
-                    () -> cluster.leader().status().floor() == first);
+                    () -> DetailedStatus.of(cluster.leader().status()).floor() == first);
             assertEquals(last - 1, eventsAfter(first, node, last).size());
 
             submit(node, 1);
             node.snapshot().join();
             cluster.await(
                     "the log begins after the second one",
-                    () -> cluster.leader().status().floor() == second);
+                    () -> DetailedStatus.of(cluster.leader().status()).floor() == second);
         }
     }
 
@@ -196,15 +201,17 @@ final class EarlySnapshotTest {
             submit(node, 1);
             long first = node.snapshot().join();
             long slot = 0;
-            for (int commands = 0; commands < 2_000 && node.status().snapshotSlot() <= first; commands++) {
+            for (int commands = 0;
+                    commands < 2_000 && DetailedStatus.of(node.status()).snapshotSlot() <= first;
+                    commands++) {
                 submit(node, 1);
                 LockSupport.parkNanos(60_000_000); // Lets an early snapshot end before the next command.
-                slot = node.status().snapshotSlot();
+                slot = DetailedStatus.of(node.status()).snapshotSlot();
             }
             assertTrue(node.snapshot().join() >= slot);
             cluster.await(
                     "the log begins after the first snapshot",
-                    () -> node.status().floor() == first);
+                    () -> DetailedStatus.of(node.status()).floor() == first);
         }
     }
 
@@ -239,7 +246,8 @@ final class EarlySnapshotTest {
                 assertThrows(InvalidCommandException.class, () -> node.submitAndWait(THROWS, WAIT));
             }
 
-            cluster.await("a snapshot follows", () -> node.status().snapshotSlot() > 0);
+            cluster.await(
+                    "a snapshot follows", () -> DetailedStatus.of(node.status()).snapshotSlot() > 0);
             assertEquals(7, submit(node, 1));
         }
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -183,7 +184,8 @@ class EventsTest {
                     .position()
                     .slot();
             replica.snapshot().join();
-            flipBit(eventFiles(replica.configuration().directory()).get(0));
+            flipBit(eventFiles(RunningServers.of(replica).configuration().directory())
+                    .get(0));
 
             assertThrows(
                     ReadTimedOutException.class, () -> replica.reader().readAndWait(Position.FIRST, Duration.ZERO));

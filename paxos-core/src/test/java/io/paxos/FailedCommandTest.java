@@ -22,6 +22,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.FailedCommand.Policy;
+import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.failure.FailureFile;
@@ -184,7 +185,7 @@ class FailedCommandTest {
         var directory = new FileStorage(temporary);
         new FailureFile(null, List.of(skip)).writeTo(directory);
 
-        PaxosNode.format(temporary, new ClusterId("new"), new NodeId(1));
+        NodeStarter.format(temporary, new ClusterId("new"), new NodeId(1));
 
         assertEquals(FailureFile.EMPTY, FailureFile.readFrom(directory));
     }

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.NodeTimings;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
@@ -111,7 +113,7 @@ class FailingTasksTest {
                 .configure(node -> node.listener(listener).batchCommandsMax(1))
                 .start()) {
             PaxosNode node = cluster.leader();
-            var unused = node.observe(new NodeTimings() {
+            var unused = RunningServers.of(node).observe(new NodeTimings() {
                 @Override
                 public void applied(long nanos, int commands) {
                     throw new IllegalStateException();

@@ -3,6 +3,7 @@ package io.paxos;
 
 import static io.paxos.Eventually.TIMEOUT;
 
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestHostCluster;
@@ -111,10 +112,7 @@ public final class GroupCounters implements AutoCloseable {
     }
 
     public static Path replicaDirectory(TestHostCluster<?> hosts, int host, int group) {
-        return hosts.host(host)
-                .group(group)
-                .orElseThrow()
-                .node()
+        return RunningServers.of(hosts.host(host).group(group).orElseThrow().node())
                 .configuration()
                 .directory();
     }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.opentelemetry.api.OpenTelemetry;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.host.placement.HostRecord;
 import io.paxos.model.Entry;
 import io.paxos.opentelemetry.PaxosTracing;
@@ -75,8 +76,9 @@ class GroupSplitTest {
             }
 
             host.log(1).submitAndWait(bytes(LOW), TIMEOUT);
-            int sessions =
-                    host.group(1).orElseThrow().node().clients().sessionCensus().size();
+            int sessions = SessionGateway.of(host.group(1).orElseThrow().node().clients())
+                    .sessionCensus()
+                    .size();
             assertTrue(sessions < 10, sessions + " sessions");
         }
     }

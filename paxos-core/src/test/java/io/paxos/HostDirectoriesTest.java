@@ -56,7 +56,7 @@ class HostDirectoriesTest {
             hosts.stop(hosts.host(1));
             Path placement = hosts.directory(1).resolve("placement");
             Path older = copyOf(placement);
-            startAlone(hosts).createGroup(100, TIMEOUT).join();
+            startAlone(hosts).createGroupIfAbsent(100, TIMEOUT).join();
             assertEquals(1, increment(hosts, 100));
             Path replica = replicaDirectory(hosts, 1, 100);
             hosts.stop(hosts.host(1));
@@ -64,13 +64,13 @@ class HostDirectoriesTest {
             Files.move(older, placement);
 
             PaxosHost<?> host = startAlone(hosts);
-            host.createGroup(5, TIMEOUT).join();
+            host.createGroupIfAbsent(5, TIMEOUT).join();
             List<String> expected = List.of(replica + " holds a replica of group 100 that the placement does not list."
                     + " The placement may be an older copy. Bring back the newest one, or move the replica away");
             eventually("the report", () -> host.health().reasons().equals(expected));
             assertEquals(2, increment(hosts, 100));
 
-            host.createGroup(100, TIMEOUT).join();
+            host.createGroupIfAbsent(100, TIMEOUT).join();
             Path kept = Path.of(replica + ".kept");
             eventually("the files are kept", () -> Files.exists(kept));
             host.restoreGroup(100, kept, LISTENER, TIMEOUT);

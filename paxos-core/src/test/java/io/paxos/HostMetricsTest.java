@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.paxos.internal.facade.ServerMeters;
 import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
@@ -52,7 +53,9 @@ class HostMetricsTest {
             for (int group : List.of(1, 1, 2)) {
                 host.group(group).orElseThrow().node().submitAndWait(incrementCommand(), TIMEOUT);
             }
-            eventually("the commands are counted", () -> host.metrics().counts().commandsDone() == 3);
+            eventually(
+                    "the commands are counted",
+                    () -> ServerMeters.of(host.metrics()).counts().commandsDone() == 3);
             assertEquals(
                     2,
                     registry.get("paxos.commands")
@@ -85,7 +88,7 @@ class HostMetricsTest {
             eventually("the meters of group 1 disappear", () -> registry.getMeters().stream()
                     .noneMatch(meter -> "1".equals(meter.getId().getTag("group"))));
             assertEquals(1, value(host, "paxos.groups.hosted"));
-            assertEquals(3, host.metrics().counts().commandsDone());
+            assertEquals(3, ServerMeters.of(host.metrics()).counts().commandsDone());
 
             hosts.awaitSettled();
             host.moveGroup(1, nodes(1, 2, 3), TIMEOUT).join();
@@ -129,7 +132,7 @@ class HostMetricsTest {
                 .start()) {
             PaxosHost<?> host = hosts.host(1);
             int series = host.metrics().all().size();
-            host.createGroup(9, TIMEOUT).join();
+            host.createGroupIfAbsent(9, TIMEOUT).join();
             List.of(1, 2, 3, 9).forEach(group -> GroupCounters.increment(hosts, group));
 
             eventually("all commands are counted", () -> value(host, "paxos.commands.other.done") == 3);

@@ -151,12 +151,12 @@ class HostPlansTest {
             assertEquals(
                     "more than 4096 groups need this release on all hosts; start or upgrade [n3]."
                             + " Drain a lost host with --force",
-                    assertThrows(CompletionException.class, host.createGroup(5_000, TIMEOUT)::join)
+                    assertThrows(CompletionException.class, host.createGroupIfAbsent(5_000, TIMEOUT)::join)
                             .getCause()
                             .getMessage());
 
             hosts.start(3).awaitReady(TIMEOUT);
-            host.createGroup(5_000, TIMEOUT).join();
+            host.createGroupIfAbsent(5_000, TIMEOUT).join();
             assertEquals(1, GroupCounters.increment(hosts, 5_000));
         }
     }

@@ -54,7 +54,7 @@ class IdleGroupTest {
             assertEquals(1, increment(hosts, 1));
 
             PaxosNode leader = awaitIdle(hosts);
-            hosts.isolate(hosts.host(leader.configuration().node().number()));
+            hosts.isolate(hosts.host(leader.node().number()));
             eventually(
                     "another leader",
                     () -> !leader.isLeader() && replicas(hosts).stream().anyMatch(PaxosNode::isLeader));

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.facade.host.HostRuntime;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.CheckedConfiguration;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.host.agent.DormantTable;
 import io.paxos.internal.node.runtime.NodeRuntime;
@@ -15,22 +17,22 @@ import java.util.List;
 public final class Internals {
     private Internals() {}
 
-    public static LocalNode localOf(PaxosNode node) {
-        return node.local();
+    public static RunningNode localOf(PaxosNode node) {
+        return RunningServers.of(node);
     }
 
     public static NodeRuntime runtimeOf(PaxosNode node) {
-        return node.local().runtime();
+        return RunningServers.of(node).runtime();
     }
 
     public static GroupRules rulesOf(PaxosNode node) {
-        return node.local().rules();
+        return RunningServers.of(node).rules();
     }
 
     /** Returns the groups that a host has stored as dormant. */
     public static List<Integer> dormantGroupsOf(PaxosHost<?> host) {
         try {
-            return DormantTable.read(host.runtime().directory.root()).rows().stream()
+            return DormantTable.read(RunningServers.of(host).runtime.directory.root()).rows().stream()
                     .map(DormantTable.Row::group)
                     .toList();
         } catch (NoSuchFileException deletedMeanwhile) {
@@ -41,6 +43,11 @@ public final class Internals {
     }
 
     public static HostRuntime<?> runtimeOf(PaxosHost<?> host) {
-        return host.runtime();
+        return RunningServers.of(host).runtime;
+    }
+
+    /** Checks the settings, and starts nothing. */
+    public static CheckedConfiguration check(NodeBuilder builder) {
+        return NodeSetup.check(builder);
     }
 }

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.NodeTimings;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
@@ -121,7 +124,7 @@ class LeaderTaskTest {
             PaxosNode node = cluster.leader();
             assertNext(node, "starts");
             CompletableFuture<Boolean> released = new CompletableFuture<>();
-            node.observe(new NodeTimings() {
+            RunningServers.of(node).observe(new NodeTimings() {
                 @Override
                 public void sampled(NodeCounts counts) {
                     released.join();

@@ -6,6 +6,7 @@ import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
 import java.util.List;
@@ -61,7 +62,7 @@ class LeadershipEndTest {
         assertEquals(NodeStatus.Role.FOLLOWER, node.status().role());
         assertEquals(Optional.empty(), node.status().leader());
         assertEquals(Optional.empty(), node.leader());
-        assertEquals(Optional.empty(), node.clients().leader());
+        assertEquals(Optional.empty(), SessionGateway.of(node.clients()).leader());
     }
 
     @Test

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.model.Ballot;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
@@ -43,7 +44,7 @@ class LearnersTest {
     }
 
     private static LearnerStatus n4AsSeenBy(PaxosNode voter) {
-        List<LearnerStatus> learners = voter.status().learners();
+        List<LearnerStatus> learners = DetailedStatus.of(voter.status()).learners();
         assertEquals(1, learners.size(), learners::toString);
         assertEquals(N4, learners.get(0).node());
         return learners.get(0);
@@ -60,7 +61,7 @@ class LearnersTest {
                     .allMatch(node ->
                             cluster.machine(cluster.node(node)).applied().equals(List.of("a", "b"))));
 
-            NodeStatus status = learner.status();
+            DetailedStatus status = DetailedStatus.of(learner.status());
             assertEquals(NodeStatus.Role.LEARNER, status.role());
             assertEquals(Ballot.NONE, status.promised());
             assertEquals(List.of(), status.learners());
@@ -240,7 +241,8 @@ class LearnersTest {
             cluster.node(1).awaitReady(TIMEOUT);
             int submitted = 0;
             while (Stream.of(1, 2, 3)
-                    .anyMatch(number -> cluster.node(number).status().floor() == 0)) {
+                    .anyMatch(number ->
+                            DetailedStatus.of(cluster.node(number).status()).floor() == 0)) {
                 cluster.node(1).submitAndWait(bytes("command " + submitted++), TIMEOUT);
             }
             PaxosNode learner = cluster.start(4);
@@ -248,7 +250,7 @@ class LearnersTest {
             learner.awaitReady(TIMEOUT);
             assertEquals(submitted, diary.size());
             assertTrue(diary.restored() > 0);
-            while (learner.status().floor() == 0) {
+            while (DetailedStatus.of(learner.status()).floor() == 0) {
                 cluster.node(1).submitAndWait(bytes("command " + submitted++), TIMEOUT);
             }
             int all = submitted;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.message.Message;
 import io.paxos.message.Frame;
 import io.paxos.model.Entry;
@@ -145,12 +146,12 @@ class LocalReadsTest {
         var timed = count("timed");
         var undeclared = reader.read(ReadLevel.LEASED, () -> 0);
         var declared = reader.read(ReadLevel.LEASED, () -> {
-            reader.dependOnlyOn(() -> List.of(bytes("b")));
+            RunningServers.of(reader).dependOnlyOn(() -> List.of(bytes("b")));
             return 7;
         });
         var partlyDeclared = reader.read(ReadLevel.LEASED, () -> {
-            reader.dependOnlyOn(List::of);
-            reader.dependOnlyOn(() -> List.of(bytes("b")));
+            RunningServers.of(reader).dependOnlyOn(List::of);
+            RunningServers.of(reader).dependOnlyOn(() -> List.of(bytes("b")));
             return 0;
         });
 
@@ -175,15 +176,16 @@ class LocalReadsTest {
 
     @Test
     void localReadersNeedLeases() {
-        var refused = assertThrows(IllegalArgumentException.class, () -> PaxosNode.builder()
-                .cluster("c")
-                .node("n1")
-                .voters("n1")
-                .directory(cluster.directory(1))
-                .transport(cluster.network().transport(new NodeId(1)))
-                .stateMachine(new Counts())
-                .localReaders("n1")
-                .build());
+        var refused = assertThrows(
+                IllegalArgumentException.class,
+                () -> Internals.check(PaxosNode.builder()
+                        .cluster("c")
+                        .node("n1")
+                        .voters("n1")
+                        .directory(cluster.directory(1))
+                        .transport(cluster.network().transport(new NodeId(1)))
+                        .stateMachine(new Counts())
+                        .localReaders("n1")));
         assertTrue(refused.getMessage().startsWith("localReaders: they need leases"), refused.getMessage());
     }
 }

@@ -2,7 +2,6 @@
 package io.paxos;
 
 import static io.paxos.LogReaders.TIMEOUT;
-import static io.paxos.internal.facade.ApiAccess.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -53,7 +52,7 @@ class LogFollowersTest {
         assertEquals(0, scripted.newReads());
 
         first.subscription().cancel();
-        shared.completeExceptionally(api().noLeader("no leader"));
+        shared.completeExceptionally(new NoLeaderException("no leader"));
         assertFalse(scripted.awaitRead(at(3)).isDone());
     }
 

@@ -8,13 +8,13 @@ import static io.paxos.LogReaders.read;
 import static io.paxos.LogReaders.texts;
 import static io.paxos.LogReaders.write;
 import static io.paxos.LogReaders.writeWithSnapshots;
-import static io.paxos.internal.facade.ApiAccess.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.LogReaders.Forgetful;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.facade.node.NodeLogReader;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
@@ -169,7 +169,7 @@ class LogReaderTest {
     void theIdOfAnotherLogIsRefused() {
         try (var cluster = TestCluster.of(3, Forgetful::new)) {
             FoundingId id = cluster.leader().reader().logId().join();
-            assertEquals(cluster.leader().status().founding(), id);
+            assertEquals(DetailedStatus.of(cluster.leader().status()).founding(), id);
             LogReader reader = cluster.followers().get(0).reader();
             reader.requireLog(FoundingId.parse(id.toString())).join();
             FoundingId other = new FoundingId(id.high() + 1, id.low());
@@ -216,7 +216,9 @@ class LogReaderTest {
             cluster.heal();
             failureOf(ReadTimedOutException.class, replaced);
             assertEquals(2, kept.join().missed().size());
-            cluster.await("only one hold", () -> follower.status().holds().equals(List.of("kept")));
+            cluster.await(
+                    "only one hold",
+                    () -> DetailedStatus.of(follower.status()).holds().equals(List.of("kept")));
         }
     }
 
@@ -243,7 +245,7 @@ class LogReaderTest {
             assertFalse(LogReader.canRetry(assertThrows(CompletionException.class, reader.first()::join)));
             assertFalse(LogReader.canRetry(
                     assertThrows(NodeClosedException.class, () -> reader.readAndWait(Position.FIRST, TIMEOUT))));
-            assertTrue(LogReader.canRetry(new CompletionException(api().noLeader("no leader"))));
+            assertTrue(LogReader.canRetry(new CompletionException(new NoLeaderException("no leader"))));
         }
     }
 }

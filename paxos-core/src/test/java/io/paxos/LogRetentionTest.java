@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.LogReaders.Forgetful;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.Position;
 import io.paxos.testing.TestCluster;
 import java.io.IOException;
@@ -167,7 +168,9 @@ class LogRetentionTest {
 
             PaxosNode restarted = cluster.start(number);
             assertEquals(Position.FIRST, restarted.reader().first().join());
-            cluster.await("the repair", () -> restarted.status().unknownSlots().isEmpty());
+            cluster.await(
+                    "the repair",
+                    () -> DetailedStatus.of(restarted.status()).unknownSlots().isEmpty());
             writeWithSnapshots(cluster, 21, 30);
             assertEquals(numbers(1, 30), readable(cluster.restart(restarted)));
         }
@@ -237,7 +240,8 @@ class LogRetentionTest {
             assertEquals(
                     List.of(true, false, false),
                     Stream.of(retaining, standard, plain)
-                            .map(cluster -> cluster.leader().status().isRetentionLocal())
+                            .map(cluster ->
+                                    DetailedStatus.of(cluster.leader().status()).isRetentionLocal())
                             .toList());
         }
     }

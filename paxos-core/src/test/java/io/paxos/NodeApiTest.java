@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
 import java.time.Duration;
@@ -108,7 +110,7 @@ class NodeApiTest {
             while (!slot.isDone()) {
                 node.status();
             }
-            assertEquals(slot.join(), node.status().snapshotSlot());
+            assertEquals(slot.join(), DetailedStatus.of(node.status()).snapshotSlot());
         }
     }
 
@@ -119,7 +121,7 @@ class NodeApiTest {
         assertThrows(NullPointerException.class, () -> node.submitAll(Arrays.asList(bytes("a"), null)));
 
         node.submitAndWait(bytes("b"), TIMEOUT);
-        assertEquals(1, node.counts().commandsApplied());
+        assertEquals(1, RunningServers.of(node).counts().commandsApplied());
     }
 
     @Test
@@ -163,7 +165,8 @@ class NodeApiTest {
         for (int i = 0; i < 4; i++) {
             node.submitAndWait(bytes("a"), TIMEOUT);
             CompletableFuture<Long> snapshot = node.snapshot();
-            NodeStatus status = snapshot.thenApply(slot -> node.status()).get();
+            DetailedStatus status =
+                    DetailedStatus.of(snapshot.thenApply(slot -> node.status()).get());
             assertEquals(snapshot.get(), status.snapshotSlot());
             assertEquals(previous, status.floor());
             assertFalse(status.isTakingSnapshot());

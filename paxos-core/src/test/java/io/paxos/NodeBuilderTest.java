@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
@@ -143,14 +144,15 @@ class NodeBuilderTest {
     @Test
     void pageBytesBeyondTheFrameLimitAreRefused() {
         NodeBuilder builder = valid().transport(new Narrow());
-        assertNotNull(builder.batchBytesMax(1 << 20).pageBytesMax(2 << 20).build());
+        assertNotNull(Internals.check(builder.batchBytesMax(1 << 20).pageBytesMax(2 << 20)));
         assertEquals(
                 "pageBytesMax: 4194304 is outside the allowed range 1..4124672, since the transport carries frames of"
                         + " up to"
                         + " 4194304 bytes (its frameBytesMax), and pageSlotsMax is 1024",
-                assertThrows(IllegalArgumentException.class, () -> builder.batchBytesMax(4 << 20)
-                                .pageBytesMax(4 << 20)
-                                .build())
+                assertThrows(
+                                IllegalArgumentException.class,
+                                () -> Internals.check(
+                                        builder.batchBytesMax(4 << 20).pageBytesMax(4 << 20)))
                         .getMessage());
     }
 
@@ -159,9 +161,10 @@ class NodeBuilderTest {
         assertEquals(
                 "pageSlotsMax: 65536 is outside the allowed range 1..49088, since the transport carries frames of up to"
                         + " 4194304 bytes (its frameBytesMax), and batchBytesMax is 1048576",
-                assertThrows(IllegalArgumentException.class, () -> valid().transport(new Narrow())
-                                .pageSlotsMax(65_536)
-                                .build())
+                assertThrows(
+                                IllegalArgumentException.class,
+                                () -> Internals.check(
+                                        valid().transport(new Narrow()).pageSlotsMax(65_536)))
                         .getMessage());
     }
 
@@ -200,21 +203,20 @@ class NodeBuilderTest {
         NodeBuilder builder = mistake.apply(valid());
         assertEquals(
                 message,
-                assertThrows(IllegalArgumentException.class, builder::build).getMessage());
+                assertThrows(IllegalArgumentException.class, builder::prepare).getMessage());
     }
 
     @Test
     void missingSettingIsReportedWithItsBuilderMethod() {
         assertEquals(
                 "cluster: missing; call cluster(…) on the builder",
-                assertThrows(IllegalArgumentException.class, () -> PaxosNode.builder()
-                                .build())
+                assertThrows(IllegalArgumentException.class, () -> Internals.check(PaxosNode.builder()))
                         .getMessage());
     }
 
     @Test
     void toStringListsTheEffectiveSettings() {
-        String text = valid().build().toString();
+        String text = Internals.check(valid()).toString();
         assertTrue(
                 text.startsWith(
                         "cluster=orders, node=n1, voters=[n1, n2, n3], learners=[], quorums=majority, alpha=1024,"
@@ -242,13 +244,13 @@ class NodeBuilderTest {
 
     @Test
     void commandLimitIsTheBatchLimitMinusHeaders() {
-        assertEquals(1_048_576 - 20 - 45, valid().build().commandBytesMax());
+        assertEquals(1_048_576 - 20 - 45, Internals.check(valid()).commandBytesMax());
     }
 
     @Test
     void builtConfigurationIgnoresLaterBuilderChanges() {
         NodeBuilder builder = valid();
-        NodeConfiguration configuration = builder.build();
+        CheckedConfiguration configuration = Internals.check(builder);
         builder.submitTimeout(Duration.ofSeconds(1));
         assertEquals(Duration.ofSeconds(10), configuration.submitTimeout());
     }

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.HealthReport;
 import io.paxos.internal.facade.NodeReports;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.facade.node.HealthReasons;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Incarnation;
@@ -85,11 +87,12 @@ class NodeHealthTest {
                 0,
                 new LogStatus(
                         floor + 1, LogIndex.startingAfter(0, 0), new TreeMap<>(), 0, false, 1_000, LogAccount.NONE));
-        return new NodeStatus(new NodeReports(driver, service, List.of(), List.of(), StallReport.NONE, 0, Set.of()));
+        return new DetailedStatus(
+                new NodeReports(driver, service, List.of(), List.of(), StallReport.NONE, 0, Set.of()));
     }
 
     private static NodeHealth healthOf(NodeStatus status) {
-        return new NodeHealth(true, status.isReady(), HealthReasons.of(status, "member"));
+        return new HealthReport(true, status.isReady(), HealthReasons.of(DetailedStatus.of(status), "member"));
     }
 
     @Test
@@ -110,7 +113,8 @@ class NodeHealthTest {
 
     @Test
     void aSlowDiskIsAReasonAlthoughTheNodeIsReady() {
-        NodeStatus slow = follower(true, new DiskStatus(false, true, List.of("disk slow: oldest write 812 ms")));
+        DetailedStatus slow = DetailedStatus.of(
+                follower(true, new DiskStatus(false, true, List.of("disk slow: oldest write 812 ms"))));
         assertEquals(
                 "live, ready: disk slow: oldest write 812 ms", healthOf(slow).toString());
         assertFalse(slow.isFitToLead());
@@ -124,6 +128,6 @@ class NodeHealthTest {
         assertEquals(
                 "live, not ready: disk full: data/n1 has 12 of 67108864 bytes",
                 healthOf(follower(false, full)).toString());
-        assertFalse(follower(false, full).mayVote());
+        assertFalse(DetailedStatus.of(follower(false, full)).mayVote());
     }
 }

@@ -11,6 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.NodeTimings;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.model.Position;
 import io.paxos.testing.TestCluster;
@@ -68,7 +71,7 @@ class NodeMetricsTest {
     @Test
     void theListIsBuiltAgainOnlyAfterAChange() {
         try (var cluster = startSingleNode()) {
-            NodeMetrics metrics = cluster.leader().metrics();
+            ServerMetrics metrics = cluster.leader().metrics();
             List<Metric> before = metrics.all();
             assertSame(before, metrics.all());
             new PaxosMetrics(cluster.leader()).bindTo(registry);
@@ -122,7 +125,7 @@ class NodeMetricsTest {
             new PaxosMetrics(cluster.node(1)).bindTo(registry);
             eventually("the node leads", () -> gauge("paxos.leader") == 1);
             CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-            var unused = cluster.node(1).observe(new NodeTimings() {
+            var unused = RunningServers.of(cluster.node(1)).observe(new NodeTimings() {
                 @Override
                 public void sampled(NodeCounts counts) {
                     resumed.join();

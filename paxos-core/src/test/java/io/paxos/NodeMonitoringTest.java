@@ -11,6 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.NodeTimings;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.SessionGateway;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
 import io.paxos.transport.Transport;
@@ -70,13 +75,15 @@ class NodeMonitoringTest {
             var late = (Outcome.Unknown)
                     node.execute(bytes("late"), Duration.ofMillis(200)).join();
             var waiting = node.submit(bytes("waits"), TIMEOUT);
-            assertEquals(1, node.counts().commandsWaiting());
-            eventually("the stall has an age", () -> node.status().applyStalledMillis() > 0);
+            assertEquals(1, RunningServers.of(node).counts().commandsWaiting());
+            eventually(
+                    "the stall has an age",
+                    () -> DetailedStatus.of(node.status()).applyStalledMillis() > 0);
             gate.release();
             waiting.join();
             node.ask(late.token().orElseThrow(), TIMEOUT).join();
 
-            NodeCounts counts = node.counts();
+            NodeCounts counts = RunningServers.of(node).counts();
             assertEquals(2, counts.commandsDone());
             assertEquals(1, counts.commandsRefused());
             assertEquals(1, counts.commandsUnknown());
@@ -123,7 +130,7 @@ class NodeMonitoringTest {
     void anObserverSeesEveryStageUntilItIsRemoved() {
         try (PaxosNode node = startAlone()) {
             Totals totals = new Totals();
-            Runnable remove = node.observe(totals);
+            Runnable remove = RunningServers.of(node).observe(totals);
             for (int i = 0; i < 5; i++) {
                 node.submitAndWait(new byte[100], TIMEOUT);
             }
@@ -135,7 +142,7 @@ class NodeMonitoringTest {
             assertEquals(5, totals.amounts.get("answered"));
             assertTrue(totals.amounts.get("chosen") >= 5);
             assertTrue(totals.amounts.get("forced") >= 500);
-            assertEquals(node.status().snapshotBytes(), totals.amounts.get("snapshotWritten"));
+            assertEquals(DetailedStatus.of(node.status()).snapshotBytes(), totals.amounts.get("snapshotWritten"));
             assertNull(totals.amounts.get("implausible"));
         }
     }
@@ -144,7 +151,7 @@ class NodeMonitoringTest {
     void anObserverThatThrowsIsRemovedAndTheNodeContinues() {
         try (PaxosNode node = startAlone()) {
             AtomicInteger calls = new AtomicInteger();
-            node.observe(new NodeTimings() {
+            RunningServers.of(node).observe(new NodeTimings() {
                 @Override
                 public void forced(long nanos, long bytes) {
                     calls.incrementAndGet();
@@ -161,8 +168,8 @@ class NodeMonitoringTest {
     @Test
     void theAgeOfASnapshotSurvivesARestart() throws IOException {
         try (PaxosNode node = startAlone()) {
-            assertEquals(OptionalLong.empty(), node.status().snapshotAgeMillis());
-            assertTrue(node.diskFreeBytes().orElseThrow() > 0);
+            assertEquals(OptionalLong.empty(), DetailedStatus.of(node.status()).snapshotAgeMillis());
+            assertTrue(RunningServers.of(node).diskFreeBytes().orElseThrow() > 0);
             node.snapshot().join();
         }
         long hour = TimeUnit.HOURS.toMillis(1);
@@ -171,9 +178,9 @@ class NodeMonitoringTest {
         }
         try (PaxosNode node = cluster.start(1)) {
             node.awaitReady(TIMEOUT);
-            assertTrue(node.status().snapshotAgeMillis().orElseThrow() >= hour);
+            assertTrue(DetailedStatus.of(node.status()).snapshotAgeMillis().orElseThrow() >= hour);
             node.snapshot().join();
-            assertTrue(node.status().snapshotAgeMillis().orElseThrow() < hour);
+            assertTrue(DetailedStatus.of(node.status()).snapshotAgeMillis().orElseThrow() < hour);
         }
     }
 
@@ -181,7 +188,8 @@ class NodeMonitoringTest {
     void aWatcherSeesAppliedSlotsUntilItIsRemoved() {
         try (PaxosNode node = startAlone()) {
             AtomicLong seen = new AtomicLong();
-            Runnable remove = node.clients().watchApplied(seen::set).orElseThrow();
+            Runnable remove =
+                    SessionGateway.of(node.clients()).watchApplied(seen::set).orElseThrow();
             var first = (Outcome.Done) node.execute(bytes("one")).join();
             assertTrue(seen.get() >= first.position().slot());
             remove.run();

@@ -48,7 +48,7 @@ class PaxosHostTest {
 
     private final GroupCounters counters = new GroupCounters();
 
-    private static String refusalOf(CompletableFuture<Void> change) {
+    private static String refusalOf(CompletableFuture<?> change) {
         Throwable cause = assertThrows(CompletionException.class, change::join).getCause();
         return assertInstanceOf(IllegalArgumentException.class, cause).getMessage();
     }
@@ -143,7 +143,7 @@ class PaxosHostTest {
             hosts.stop(hosts.host(2));
             assertEquals(2, increment(hosts, 1));
             assertEquals(1, increment(hosts, 2));
-            hosts.host(3).createGroup(9, TIMEOUT).join();
+            hosts.host(3).createGroupIfAbsent(9, TIMEOUT).join();
         }
     }
 
@@ -192,9 +192,9 @@ class PaxosHostTest {
     void aTenantsGroupIsCreatedAndDeletedOnce() throws Exception {
         try (var hosts = counters.on(root, 3, 1).start()) {
             PaxosHost<?> host = hosts.host(1);
-            host.createGroup(70, TIMEOUT).join();
+            host.createGroupIfAbsent(70, TIMEOUT).join();
             assertEquals(1, increment(hosts, 70));
-            host.createGroup(70, TIMEOUT).join();
+            host.createGroupIfAbsent(70, TIMEOUT).join();
             assertEquals(2, increment(hosts, 70));
             PaxosNode node = hosts.replica(70).node();
             assertThrows(UnsupportedOperationException.class, node::close);
@@ -203,7 +203,7 @@ class PaxosHostTest {
             host.deleteGroup(70, TIMEOUT).join();
             eventually("the directories are deleted", () -> IntStream.rangeClosed(1, 3)
                     .allMatch(each -> replicaDirectories(hosts, each).size() == 1));
-            assertEquals("group 70 was deleted; use another number", refusalOf(host.createGroup(70, TIMEOUT)));
+            assertEquals("group 70 was deleted; use another number", refusalOf(host.createGroupIfAbsent(70, TIMEOUT)));
         }
     }
 

@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.node.DetailedStatus;
+import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
@@ -50,7 +52,7 @@ class PaxosNodeTest {
             cluster.restart(cluster.node(1)).awaitReady(TIMEOUT);
             assertEquals(List.of("a", "b"), cluster.machine(cluster.node(1)).applied());
             assertEquals("3", text(cluster.node(1).submitAndWait(bytes("c"), TIMEOUT)));
-            assertEquals(2, cluster.node(1).status().boot());
+            assertEquals(2, DetailedStatus.of(cluster.node(1).status()).boot());
         }
     }
 
@@ -104,8 +106,9 @@ class PaxosNodeTest {
                 }
             }
             eventually(
-                    "all capacity is released", () -> cluster.node(1).status().submittedCommands() == 0);
-            assertEquals(0, cluster.node(1).status().submittedBytes());
+                    "all capacity is released",
+                    () -> DetailedStatus.of(cluster.node(1).status()).submittedCommands() == 0);
+            assertEquals(0, DetailedStatus.of(cluster.node(1).status()).submittedBytes());
         }
     }
 
@@ -436,16 +439,16 @@ class PaxosNodeTest {
             assertTrue(failure.getMessage().contains("formatIfEmpty(true)"), failure.getMessage());
             assertTrue(failure.getMessage().contains("start it with join(true)"), failure.getMessage());
             assertFalse(Files.exists(cluster.directory(1)));
-            PaxosNode.format(cluster.directory(1), new ClusterId("test"), new NodeId(1));
+            NodeStarter.format(cluster.directory(1), new ClusterId("test"), new NodeId(1));
             cluster.start(1).awaitReady(TIMEOUT);
         }
     }
 
     @Test
     void aFormattedDirectoryIsNotFormattedAgain() {
-        PaxosNode.format(directory, new ClusterId("test"), new NodeId(1));
+        NodeStarter.format(directory, new ClusterId("test"), new NodeId(1));
         NodeStartException failure = assertThrows(
-                NodeStartException.class, () -> PaxosNode.format(directory, new ClusterId("test"), new NodeId(1)));
+                NodeStartException.class, () -> NodeStarter.format(directory, new ClusterId("test"), new NodeId(1)));
         assertTrue(failure.getMessage().contains(directory.toString()), failure.getMessage());
     }
 

@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.ReadReceiver;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
 import java.time.Duration;
@@ -211,7 +213,7 @@ class ReadsTest {
                 .configure(builder -> builder.readsMax(3))
                 .start()) {
             PaxosNode node = cluster.node(1);
-            ClientGateway gateway = node.clients();
+            SessionGateway gateway = SessionGateway.of(node.clients());
             Heard heard = new Heard(3);
             gateway.read(ReadLevel.LINEARIZABLE, List.of(bytes("a"), bytes(""), bytes("c")), 30_000, heard);
             assertEquals(List.of("0 a", "1 THREW", "2 c"), heard.lines());
@@ -258,7 +260,7 @@ class ReadsTest {
             AtomicInteger answered = new AtomicInteger();
             CountDownLatch all = new CountDownLatch(10);
             List<String> refused = new ArrayList<>();
-            node.clients()
+            SessionGateway.of(node.clients())
                     .read(ReadLevel.LINEARIZABLE, Collections.nCopies(10, bytes("a")), 30_000, new ReadReceiver() {
                         @Override
                         public void answered(int query, byte[] result, long slot, long ageMillis) {

@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.node.DetailedStatus;
+import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Incarnation;
 import io.paxos.model.ClusterId;
@@ -76,7 +78,7 @@ class RejoinTest {
                     "the voters apply its command",
                     () -> cluster.machine(cluster.node(1)).applied().equals(List.of("a", "b", "c"))
                             && cluster.machine(cluster.node(2)).applied().equals(List.of("a", "b", "c")));
-            assertEquals(Ballot.NONE, follower.status().promised());
+            assertEquals(Ballot.NONE, DetailedStatus.of(follower.status()).promised());
         }
     }
 
@@ -110,13 +112,13 @@ class RejoinTest {
             loseDirectory(cluster.directory(3));
             PaxosNode first = rejoin(cluster);
             first.awaitReady(TIMEOUT);
-            Incarnation incarnation = first.status().incarnation();
+            Incarnation incarnation = DetailedStatus.of(first.status()).incarnation();
 
             PaxosNode again = cluster.restart(first);
             again.awaitReady(TIMEOUT);
             assertEquals(NodeStatus.Role.FOLLOWER_WITHOUT_VOTE, again.status().role());
-            assertEquals(incarnation, again.status().incarnation());
-            assertEquals(2, again.status().boot());
+            assertEquals(incarnation, DetailedStatus.of(again.status()).incarnation());
+            assertEquals(2, DetailedStatus.of(again.status()).boot());
             assertEquals(List.of("a"), cluster.machine(cluster.node(3)).applied());
             cluster.stop(cluster.node(3));
             rejoin(cluster).awaitReady(TIMEOUT);
@@ -131,7 +133,9 @@ class RejoinTest {
             cluster.stop(cluster.node(3));
             loseDirectory(cluster.directory(3));
             PaxosNode refused = cluster.start(3);
-            eventually("it is refused", () -> refused.status().refusedBy().isPresent());
+            eventually(
+                    "it is refused",
+                    () -> DetailedStatus.of(refused.status()).refusedBy().isPresent());
             String reason = refused.health().reasons().get(0);
             assertTrue(
                     reason.matches(
@@ -173,7 +177,7 @@ class RejoinTest {
         assertEquals(
                 "rejoin: true, but n1 is the only voter, so no other member can provide the log. If the cluster has"
                         + " more members by now, list those as the voters instead",
-                assertThrows(IllegalArgumentException.class, builder::build).getMessage());
+                assertThrows(IllegalArgumentException.class, builder::prepare).getMessage());
     }
 
     /** Returns a cluster that began with n1 alone, as a restored one does. Then n1 has lost its directory. */
@@ -212,7 +216,9 @@ class RejoinTest {
         try (var cluster = grownClusterWithoutItsFounder()) {
             Consumer<NodeBuilder> allMembers = builder -> builder.voters("n1", "n2", "n3");
             PaxosNode refused = cluster.start(1, allMembers);
-            eventually("it is refused", () -> refused.status().refusedBy().isPresent());
+            eventually(
+                    "it is refused",
+                    () -> DetailedStatus.of(refused.status()).refusedBy().isPresent());
             String reason = refused.health().reasons().get(0);
             assertTrue(reason.contains("Keep the other members among the voters, start with join"), reason);
             cluster.stop(refused);
@@ -253,7 +259,7 @@ class RejoinTest {
                 .voters(1)
                 .configure(HookedMachine::useShortTimeouts)
                 .build()) {
-            PaxosNode.format(cluster.directory(1), new ClusterId("test"), new NodeId(1));
+            NodeStarter.format(cluster.directory(1), new ClusterId("test"), new NodeId(1));
             assertThrows(
                     IllegalArgumentException.class,
                     () -> cluster.start(1, new HookedMachine(), builder -> builder.rejoin(true)));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
 import java.io.DataInput;
@@ -116,10 +117,16 @@ class RestoreDuringTransferTest {
             PaxosNode node = cluster.node(3);
             cluster.await(
                     "restore waits",
-                    () -> calls.contains("restore") && node.status().applyStalledMillis() >= 1_000);
-            assertTrue(node.status().snapshotProgress().orElseThrow().isInstalling());
+                    () -> calls.contains("restore")
+                            && DetailedStatus.of(node.status()).applyStalledMillis() >= 1_000);
+            assertTrue(DetailedStatus.of(node.status())
+                    .snapshotProgress()
+                    .orElseThrow()
+                    .isInstalling());
             permits.release();
-            cluster.await("the read counts as progress", () -> node.status().applyStalledMillis() < 1_000);
+            cluster.await(
+                    "the read counts as progress",
+                    () -> DetailedStatus.of(node.status()).applyStalledMillis() < 1_000);
             permits.release();
             awaitState(cluster);
         }
@@ -140,11 +147,14 @@ class RestoreDuringTransferTest {
         try (TestCluster<LargeCounter> cluster = clusterWithLaggingNode()) {
             cluster.start(3, builder -> builder.snapshotFetchBytesPerSecond(PADDING_BYTES / 100));
             cluster.await("the preparation has begun", () -> calls.contains("prepare"));
-            cluster.await(
-                    "the status shows it",
-                    () -> cluster.node(3).status().snapshotProgress().isPresent());
-            assertFalse(
-                    cluster.node(3).status().snapshotProgress().orElseThrow().isInstalling());
+            cluster.await("the status shows it", () -> DetailedStatus.of(
+                            cluster.node(3).status())
+                    .snapshotProgress()
+                    .isPresent());
+            assertFalse(DetailedStatus.of(cluster.node(3).status())
+                    .snapshotProgress()
+                    .orElseThrow()
+                    .isInstalling());
             assertTrue(Internals.runtimeOf(cluster.node(3)).isRestoring());
             assertEquals(0, cluster.machine(cluster.node(3)).count);
 

@@ -7,9 +7,10 @@ import static io.paxos.Accounts.get;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.routed.TransactionListing;
 import io.paxos.model.HashSlotRange;
 import io.paxos.testing.TestHostCluster;
-import io.paxos.transaction.TransactionListing;
 import io.paxos.transaction.TransactionOutcome;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +45,8 @@ class RestoredLocksTest {
 
     private static void awaitNothingOpen(TestHostCluster<?> hosts) {
         hosts.await("all transactions and locks end", () -> {
-            TransactionListing all = hosts.host(1).listTransactions(TIMEOUT).join();
+            TransactionListing all =
+                    RunningServers.of(hosts.host(1)).listTransactions(TIMEOUT).join();
             return all.uncoveredGroups().isEmpty()
                     && all.transactions().isEmpty()
                     && hosts.host(1).groups().stream().noneMatch(HostedGroup::hasLocks);

@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.host.placement.PlacementCodec;
 import io.paxos.internal.host.placement.Plan;
+import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.internal.journal.InspectedJournal;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -89,7 +92,7 @@ class ServerBackupTest {
             assertRefused(
                     "is in the node's directory",
                     () -> node.backup(cluster.directory(1).resolve("backup")));
-            assertEquals(0, node.status().snapshotSlot());
+            assertEquals(0, DetailedStatus.of(node.status()).snapshotSlot());
 
             node.close();
             assertRefused("n1 cannot confirm that it is up to date", () -> node.backup(root.resolve("backup")));
@@ -144,7 +147,7 @@ class ServerBackupTest {
         try (var old = counters.on(root.resolve("old"), 1, 1)
                 .configure(host -> host.commitTime(true))
                 .start()) {
-            old.host(1).createGroup(1001, TIMEOUT).join();
+            old.host(1).createGroupIfAbsent(1001, TIMEOUT).join();
             assertEquals(1, increment(old, 1001));
             old.host(1).backup(root.resolve("ordinary"));
             old.host(1).backupConsistently(root.resolve("consistent"), LISTENER);
@@ -178,7 +181,7 @@ class ServerBackupTest {
             assertEquals(2, increment(hosts, 2));
             Plan stop = new Plan(
                     1, null, List.of(), List.of(), List.of(new Plan.GroupEdit(1, Plan.Kind.STOP, List.of())), false);
-            host.placementNode().submitAndWait(PlacementCodec.encode(stop), TIMEOUT);
+            RunningServers.of(host).placementNode().submitAndWait(PlacementCodec.encode(stop), TIMEOUT);
             eventually(
                     "group 1 is stopped",
                     () -> host.layout().group(1).orElseThrow().state() == GroupLayout.State.STOPPED);
@@ -237,8 +240,10 @@ class ServerBackupTest {
             assertEquals(
                     "2 files with groups 1-2",
                     Backup.copyGroups(directory, backups).toString());
-            assertEquals(Set.of(0, 1, 2), PaxosHost.logDirectories(directory).keySet());
-            for (Path log : PaxosHost.logDirectories(directory).values()) {
+            assertEquals(
+                    Set.of(0, 1, 2),
+                    HostFiles.require(directory).logDirectories().keySet());
+            for (Path log : HostFiles.require(directory).logDirectories().values()) {
                 assertEquals(
                         InspectedJournal.Verdict.SOUND, InspectedJournal.of(log).verdict());
             }

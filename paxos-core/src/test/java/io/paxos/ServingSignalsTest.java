@@ -2,13 +2,15 @@
 package io.paxos;
 
 import static io.paxos.GroupCounters.incrementCommand;
-import static io.paxos.internal.facade.ApiAccess.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.ProblemCode;
+import io.paxos.internal.facade.HealthReport;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.node.callback.HeapBudget;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
@@ -70,7 +72,9 @@ class ServingSignalsTest {
     }
 
     private static Set<ProblemCode> codesOf(PaxosServer server) {
-        return api().problemsOf(server.health()).stream().map(Problem::code).collect(Collectors.toSet());
+        return HealthReport.of(server.health()).problems().stream()
+                .map(Problem::code)
+                .collect(Collectors.toSet());
     }
 
     private static boolean isMetered(PaxosServer server, ProblemCode code) {
@@ -79,11 +83,12 @@ class ServingSignalsTest {
     }
 
     private static List<String> restartObstacles(PaxosServer server) {
-        return api().probesOf(server).restartObstacles().join();
+        return RunningServers.of(server).probes().restartObstacles().join();
     }
 
     private static boolean isAdmitted(PaxosServer server) {
-        return server.isReady() && api().probesOf(server).admissionObstacles().isEmpty();
+        return server.isReady()
+                && RunningServers.of(server).probes().admissionObstacles().isEmpty();
     }
 
     private static String cannotTakeOver(int voter) {
@@ -114,7 +119,7 @@ class ServingSignalsTest {
             cluster.await("it fetches the state", () -> {
                 assertFalse(absent.isReady());
                 return absent.leader().isPresent()
-                        && absent.status().snapshotProgress().isPresent();
+                        && DetailedStatus.of(absent.status()).snapshotProgress().isPresent();
             });
 
             assertTrue(absent.health().isLive());

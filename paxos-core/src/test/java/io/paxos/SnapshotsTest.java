@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestClusterBuilder;
@@ -93,7 +94,7 @@ class SnapshotsTest {
     private void submitUntilTrimmed(TestCluster<Diary> cluster, int number, long slot) {
         eventually("n" + number + " trims its log beyond slot " + slot, () -> {
             submit(cluster.node(1), 1);
-            return cluster.node(number).status().floor() > slot;
+            return DetailedStatus.of(cluster.node(number).status()).floor() > slot;
         });
     }
 
@@ -117,12 +118,16 @@ class SnapshotsTest {
             submit(node, 20);
             long first = node.snapshot().get(30, TimeUnit.SECONDS);
             assertEquals(first, node.snapshot().get(30, TimeUnit.SECONDS), "nothing was applied since");
-            eventually("the status shows the snapshot", () -> node.status().snapshotSlot() == first);
-            assertEquals(0, node.status().floor());
+            eventually(
+                    "the status shows the snapshot",
+                    () -> DetailedStatus.of(node.status()).snapshotSlot() == first);
+            assertEquals(0, DetailedStatus.of(node.status()).floor());
             submit(node, 20);
             long second = node.snapshot().get(30, TimeUnit.SECONDS);
             assertTrue(second > first);
-            eventually("the floor is the older one", () -> node.status().floor() == first);
+            eventually(
+                    "the floor is the older one",
+                    () -> DetailedStatus.of(node.status()).floor() == first);
             submit(node, 5);
             cluster.stop(node);
             assertEquals(2, snapshotFiles(cluster.directory(1)).size());
@@ -134,8 +139,8 @@ class SnapshotsTest {
             assertEquals(submitted, again.state());
             assertEquals(40, again.restored());
             assertEquals(6, again.applied());
-            assertEquals(first, restarted.status().floor());
-            assertEquals(second, restarted.status().snapshotSlot());
+            assertEquals(first, DetailedStatus.of(restarted.status()).floor());
+            assertEquals(second, DetailedStatus.of(restarted.status()).snapshotSlot());
         }
     }
 
@@ -183,7 +188,7 @@ class SnapshotsTest {
                     "n3 has them",
                     () -> cluster.node(3).status().applied()
                             == cluster.node(1).status().applied());
-            long known = cluster.node(3).status().knownChosen();
+            long known = DetailedStatus.of(cluster.node(3).status()).knownChosen();
             cluster.stop(cluster.node(3));
             for (int number = 1; number <= 2; number++) {
                 submitUntilTrimmed(cluster, number, known);
@@ -196,8 +201,10 @@ class SnapshotsTest {
             assertTrue(behind.restored() > 5);
             assertEquals(submitted.size(), behind.restored() + appliedSinceRestore(behind));
             eventually(
-                    "the fetch is over", () -> node.status().snapshotProgress().isEmpty());
-            eventually("n3 trims its log", () -> node.status().floor() > known);
+                    "the fetch is over",
+                    () -> DetailedStatus.of(node.status()).snapshotProgress().isEmpty());
+            eventually(
+                    "n3 trims its log", () -> DetailedStatus.of(node.status()).floor() > known);
 
             PaxosNode again = cluster.restart(node);
             Diary restarted = cluster.machine(again);
@@ -238,7 +245,9 @@ class SnapshotsTest {
                 submit(cluster.node(3), 5);
                 cluster.node(3).snapshot().get(30, TimeUnit.SECONDS);
             }
-            eventually("n3 trims its log", () -> cluster.node(3).status().floor() > 0);
+            eventually(
+                    "n3 trims its log",
+                    () -> DetailedStatus.of(cluster.node(3).status()).floor() > 0);
             cluster.stop(cluster.node(3));
             for (String each : snapshotFiles(cluster.directory(3))) {
                 Files.delete(cluster.directory(3).resolve(each));

@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.SessionGateway;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.session.SessionOpening;
 import io.paxos.model.SessionId;
@@ -70,12 +72,12 @@ class StateMachineFailuresTest {
             machine.onSnapshot = () -> {};
             machine.onWrite = HookedMachine.throwing(failure);
             assertSame(failure, failureOf(node.snapshot()));
-            assertFalse(node.status().isTakingSnapshot());
-            assertEquals(0, node.status().floor());
+            assertFalse(DetailedStatus.of(node.status()).isTakingSnapshot());
+            assertEquals(0, DetailedStatus.of(node.status()).floor());
             assertEquals("a", text(node.submitAndWait(bytes("a"), TIMEOUT)));
         }
         machine.onWrite = () -> {};
-        assertEquals(node.snapshot().get(), node.status().snapshotSlot());
+        assertEquals(node.snapshot().get(), DetailedStatus.of(node.status()).snapshotSlot());
     }
 
     @Test
@@ -87,7 +89,7 @@ class StateMachineFailuresTest {
         PaxosNode node = start(builder -> builder.snapshotEverySlots(4));
         eventually("the node takes a snapshot", () -> {
             node.submitAndWait(bytes("a"), TIMEOUT);
-            return node.status().snapshotSlot() > 0;
+            return DetailedStatus.of(node.status()).snapshotSlot() > 0;
         });
     }
 
@@ -165,7 +167,7 @@ class StateMachineFailuresTest {
 
     @Test
     void theGatewayRefusesAnInvalidCommandAndLeavesItsNumberFree() {
-        ClientGateway gateway = start(builder -> {}).clients();
+        SessionGateway gateway = SessionGateway.of(start(builder -> {}).clients());
         SessionId session = new SessionId(0, 7);
         byte[] opening =
                 SessionOpening.at(gateway.agreedTimeMillis(), 1, 2, 600_000).encode();

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -55,10 +57,10 @@ class StateOnDiskTest {
 
     private static long addUntilTrimmed(PaxosNode node, long slot) {
         long sum = add(node, 1);
-        for (int i = 0; i < 5_000 && node.status().floor() <= slot; i++) {
+        for (int i = 0; i < 5_000 && DetailedStatus.of(node.status()).floor() <= slot; i++) {
             sum = add(node, 1);
         }
-        assertTrue(node.status().floor() > slot, "the log is not trimmed");
+        assertTrue(DetailedStatus.of(node.status()).floor() > slot, "the log is not trimmed");
         return sum;
     }
 
@@ -96,8 +98,8 @@ class StateOnDiskTest {
     void nodeTrimsItsLogWithoutASnapshotAndRestartsFromItsStore() throws IOException {
         try (TestCluster<SumStore> cluster = cluster(1)) {
             long sum = addUntilTrimmed(cluster.node(1), 20);
-            assertTrue(cluster.node(1).status().flushedSlot()
-                    > cluster.node(1).status().floor());
+            assertTrue(DetailedStatus.of(cluster.node(1).status()).flushedSlot()
+                    > DetailedStatus.of(cluster.node(1).status()).floor());
             SumStore first = cluster.machine(cluster.node(1));
             first.keepsCommits = true;
 
@@ -113,7 +115,7 @@ class StateOnDiskTest {
     @Test
     void defaultsRetainTheLogAndFlushMoreOften() {
         try (TestCluster<SumStore> cluster = TestCluster.of(1, SumStore::new)) {
-            String settings = cluster.node(1).configuration().toString();
+            String settings = RunningServers.of(cluster.node(1)).configuration().toString();
             assertTrue(settings.contains("snapshotEveryBytes=16777216,"), settings);
             assertTrue(settings.contains("logRetainedBytes=1073741824,"), settings);
         }
@@ -272,7 +274,7 @@ class StateOnDiskTest {
             PaxosNode node = cluster.node(1);
             addUntilTrimmed(node, 0);
             long slot = node.snapshot().join();
-            assertEquals(slot, node.status().snapshotSlot());
+            assertEquals(slot, DetailedStatus.of(node.status()).snapshotSlot());
             long sum = add(node, 40); // the flushes keep the log after the snapshot
             Path backup = scratch.resolve("backup");
             Backup.copy(cluster.directory(1), backup);
@@ -311,7 +313,8 @@ class StateOnDiskTest {
                 .configure(node -> node.snapshotEverySlots(10))
                 .start()) {
             add(cluster.node(1), 35);
-            cluster.await("a flush", () -> cluster.node(1).status().flushedSlot() > 0);
+            cluster.await(
+                    "a flush", () -> DetailedStatus.of(cluster.node(1).status()).flushedSlot() > 0);
             PaxosNode restarted = cluster.restart(cluster.node(1));
             restarted.awaitReady(TIMEOUT);
             add(restarted, 1);

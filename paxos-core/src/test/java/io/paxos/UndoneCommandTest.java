@@ -19,6 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.FailedCommand.Policy;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.Entry;
 import io.paxos.sqlite.SqliteDataException;
 import io.paxos.sqlite.SqliteStateMachine;
@@ -183,8 +184,8 @@ class UndoneCommandTest {
             long count = add(cluster.node(3), "a");
             cluster.isolate(cluster.node(3));
             while (Math.min(
-                            cluster.node(1).status().floor(),
-                            cluster.node(2).status().floor())
+                            DetailedStatus.of(cluster.node(1).status()).floor(),
+                            DetailedStatus.of(cluster.node(2).status()).floor())
                     < 30) {
                 count = add(cluster.leader(), "good");
             }

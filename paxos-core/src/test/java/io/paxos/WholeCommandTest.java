@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.FailedCommand.Policy;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
@@ -73,7 +74,7 @@ class WholeCommandTest {
                 TestCluster.builder(WholeCommandTest::newCounter).learners(1).start()) {
             for (PaxosNode node : cluster.nodes()) {
                 assertEquals(0, countOf(node));
-                assertTrue(node.usesNewFormats(), node::toString);
+                assertTrue(RunningServers.of(node).usesNewFormats(), node::toString);
             }
         }
     }
@@ -192,7 +193,7 @@ class WholeCommandTest {
                 .transport(new InProcessNetwork().transport(id))
                 .stateMachine(newCounter())
                 .start()) {
-            assertTrue(node.usesNewFormats());
+            assertTrue(RunningServers.of(node).usesNewFormats());
             assertRefusesBad(node);
             assertEquals(3, add(node, "c"));
         }
@@ -230,7 +231,7 @@ class WholeCommandTest {
             cluster.stop(cluster.host(4));
             PaxosHost<StateMachine> host = cluster.restart(cluster.host(1));
 
-            host.createGroup(9, TIMEOUT).join();
+            host.createGroupIfAbsent(9, TIMEOUT).join();
 
             assertRefusesBad(host.log(9));
             assertEquals(1, add(host.log(9), "a"));

@@ -13,6 +13,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestHostCluster;
 import java.nio.file.Files;
@@ -123,7 +124,7 @@ class WitnessHostTest {
             try {
                 count(slow, 1);
                 hosts.await("all hosts", () -> hosts.host(1).health().reasons().isEmpty());
-                hosts.host(1).beginSplits(2, TIMEOUT).join();
+                RunningServers.of(hosts.host(1)).beginSplits(2, TIMEOUT).join();
                 hosts.await("the cut", isForking::isDone);
                 hosts.isolate(slow);
 

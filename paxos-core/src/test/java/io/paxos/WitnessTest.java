@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.SessionGateway;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.node.driver.DriverOptions;
@@ -122,7 +124,7 @@ class WitnessTest implements AutoCloseable {
     }
 
     private static long floorOf(PaxosNode node) {
-        return node.status().floor();
+        return DetailedStatus.of(node.status()).floor();
     }
 
     private void awaitReason(PaxosNode node, String text) {
@@ -151,8 +153,8 @@ class WitnessTest implements AutoCloseable {
         start(WITNESS);
         cluster.stop(b);
         long count = write(a, 40);
-        assertTrue(floorOf(a) <= b.status().knownChosen()
-                && floorOf(w) <= b.status().knownChosen());
+        assertTrue(floorOf(a) <= DetailedStatus.of(b.status()).knownChosen()
+                && floorOf(w) <= DetailedStatus.of(b.status()).knownChosen());
         cluster.kill(a);
         cluster.kill(w);
 
@@ -168,7 +170,8 @@ class WitnessTest implements AutoCloseable {
         write(a, 100); // more than the limit
         cluster.await("all delete their log", () -> floorOf(w) > 70 && floorOf(a) > 70 && floorOf(b) > 70);
         cluster.await("no problem", () -> w.health().reasons().isEmpty());
-        assertTrue(a.status().divergence().isEmpty() && w.status().divergence().isEmpty());
+        assertTrue(DetailedStatus.of(a.status()).divergence().isEmpty()
+                && DetailedStatus.of(w.status()).divergence().isEmpty());
     }
 
     /** Leaves B down, and the witness full. */
@@ -354,7 +357,7 @@ class WitnessTest implements AutoCloseable {
         assertThrows(CompletionException.class, () -> w.query(ReadLevel.LOCAL, new byte[1])
                 .join());
         assertRefused(refusal, w::reader);
-        assertRefused(refusal, () -> w.clients().attach(new SessionId(0, 1), 1, null));
+        assertRefused(refusal, () -> SessionGateway.of(w.clients()).attach(new SessionId(0, 1), 1, null));
         assertChangeRefused("n3 is a witness", a, change -> change.demote(w.node()));
         assertChangeRefused(refusal, w, change -> change.remove(a.node()));
         w.snapshot().join();
@@ -373,7 +376,7 @@ class WitnessTest implements AutoCloseable {
         cluster.stop(b);
 
         write(a, 2); // The votes of W follow any hashes that it has sent.
-        assertTrue(a.status().divergence().isEmpty());
+        assertTrue(DetailedStatus.of(a.status()).divergence().isEmpty());
     }
 
     @Test
@@ -389,8 +392,8 @@ class WitnessTest implements AutoCloseable {
     void aWitnessOffersNoLogToClients() {
         start(WITNESS);
 
-        assertTrue(a.clients().logReader().isPresent());
-        assertTrue(w.clients().logReader().isEmpty());
+        assertTrue(SessionGateway.of(a.clients()).logReader().isPresent());
+        assertTrue(SessionGateway.of(w.clients()).logReader().isEmpty());
     }
 
     @Test
@@ -445,7 +448,8 @@ class WitnessTest implements AutoCloseable {
     @Test
     void aWitnessKnowsNoOutcome() {
         start(WITNESS);
-        var token = new CommandToken(new SessionId(2, b.status().incarnation().bits()), 1, 2);
+        var token = new CommandToken(
+                new SessionId(2, DetailedStatus.of(b.status()).incarnation().bits()), 1, 2);
         cluster.await(
                 "all apply it",
                 () -> Math.min(a.status().applied(), w.status().applied())

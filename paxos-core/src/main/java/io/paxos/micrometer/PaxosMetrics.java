@@ -8,7 +8,8 @@ import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.internal.base.jvm.OldestVersions;
-import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.ServerMeters;
+import io.paxos.internal.facade.StartsAtFirstUse;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -32,8 +33,8 @@ public final class PaxosMetrics implements MeterBinder, AutoCloseable {
                 Timer.Builder.class,
                 "serviceLevelObjectives");
         this.server = Objects.requireNonNull(server, "server");
-        ApiAccess.api().startOf(server).whenStarted(started -> {
-            var unused = server.metrics(); // starts the measurements
+        whenStarted(() -> {
+            var unused = ServerMeters.of(server.metrics()); // starts the measurements
         });
     }
 
@@ -51,7 +52,15 @@ public final class PaxosMetrics implements MeterBinder, AutoCloseable {
     @Override
     public void bindTo(MeterRegistry registry) {
         Objects.requireNonNull(registry, "registry");
-        ApiAccess.api().startOf(server).whenStarted(started -> bindNow(registry));
+        whenStarted(() -> bindNow(registry));
+    }
+
+    private void whenStarted(Runnable action) {
+        if (server instanceof StartsAtFirstUse handle) {
+            handle.deferredStart().whenStarted(started -> action.run());
+        } else {
+            action.run();
+        }
     }
 
     private synchronized void bindNow(MeterRegistry registry) {

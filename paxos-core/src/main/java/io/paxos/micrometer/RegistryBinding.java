@@ -9,10 +9,11 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.paxos.Metric;
-import io.paxos.NodeCounts;
-import io.paxos.NodeTimings;
 import io.paxos.PaxosServer;
-import io.paxos.TimerMetric;
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.NodeTimings;
+import io.paxos.internal.facade.ServerMeters;
+import io.paxos.internal.facade.TimerMetric;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -74,8 +75,9 @@ final class RegistryBinding implements NodeTimings {
         binding.removeMetersOfPredecessor();
         binding.registerTimers();
         binding.refresh();
-        binding.unsubscribeActions.add(server.metrics().observe(TimerMetric.observer(binding::record)));
-        binding.unsubscribeActions.add(server.metrics().observe(binding));
+        binding.unsubscribeActions.add(
+                ServerMeters.of(server.metrics()).observe(TimerMetric.observer(binding::record)));
+        binding.unsubscribeActions.add(ServerMeters.of(server.metrics()).observe(binding));
         return binding;
     }
 

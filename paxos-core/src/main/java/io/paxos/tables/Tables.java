@@ -73,9 +73,7 @@ public final class Tables {
     }
 
     Duration timeout() {
-        return ownTimeout != null
-                ? ownTimeout
-                : runtime().node().configuration().submitTimeout();
+        return ownTimeout != null ? ownTimeout : runtime().defaultTimeout();
     }
 
     boolean usesNewFormats() {

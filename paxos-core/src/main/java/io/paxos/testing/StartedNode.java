@@ -7,6 +7,6 @@ import io.paxos.model.NodeId;
 /** One start of a node or of a replica. */
 record StartedNode<M>(PaxosNode node, M machine) {
     NodeId id() {
-        return node.configuration().node();
+        return node.node();
     }
 }

@@ -10,6 +10,8 @@ import io.paxos.NodeBuilder;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.jvm.UsedMachines;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.NodeId;
 import io.paxos.tables.TableMachine;
 import io.paxos.transport.InProcessNetwork;
@@ -128,7 +130,8 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
     public PaxosNode leader() {
         return waits.awaitPresent("a node leads", () -> connectedNodes().stream()
                 .filter(node -> node.isLeader() || TestWaits.leadsAtFailedCommand(node))
-                .max(Comparator.comparing(node -> node.status().promised())));
+                .max(Comparator.comparing(
+                        node -> DetailedStatus.of(node.status()).promised())));
     }
 
     /** Waits for a leader, and returns the other running nodes that are not isolated. */
@@ -210,7 +213,10 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
      * on disk is closed normally; {@code StateMachineCheck} tests its crashes.
      */
     public void kill(PaxosNode node) {
-        startOf(idOf(node)).node().configuration().transport().close();
+        RunningServers.of(startOf(idOf(node)).node())
+                .configuration()
+                .transport()
+                .close();
         stop(node);
     }
 
@@ -351,7 +357,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
     }
 
     private static NodeId idOf(PaxosNode node) {
-        return node.configuration().node();
+        return node.node();
     }
 
     /** Stops all nodes, and deletes a temporary directory. */

@@ -12,6 +12,8 @@ import io.paxos.HostedGroup;
 import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.StateMachine;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.Transport;
@@ -130,7 +132,7 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
 
     /** Returns the latest start of a replica's host. */
     public PaxosHost<M> hostOf(HostedGroup<?> replica) {
-        return startOf(replica.node().configuration().node()).host;
+        return startOf(replica.node().node()).host;
     }
 
     /** Waits for a ready replica of the group on a host that is not isolated, and returns it. */
@@ -144,7 +146,8 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
     public HostedGroup<M> leader(int group) {
         return waits.awaitPresent("group " + group + " has a leader", () -> connectedReplicas(group)
                 .filter(replica -> replica.node().isLeader() || TestWaits.leadsAtFailedCommand(replica.node()))
-                .max(Comparator.comparing(replica -> replica.node().status().promised())));
+                .max(Comparator.comparing(
+                        replica -> DetailedStatus.of(replica.node().status()).promised())));
     }
 
     /** Returns a host's directory, which may not exist yet. */
@@ -418,7 +421,8 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
 
     private PaxosHost<M> awaitPlacement() {
         return waits.awaitPresent("the placement is ready", () -> connectedHosts()
-                .filter(host -> host.placementNode().status().isReady() && stays(host, host.layout()))
+                .filter(host ->
+                        RunningServers.of(host).placementNode().status().isReady() && stays(host, host.layout()))
                 .findFirst());
     }
 

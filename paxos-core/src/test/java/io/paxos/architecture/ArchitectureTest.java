@@ -13,11 +13,12 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.paxos.LogReader;
+import io.paxos.HostBuilder;
+import io.paxos.NodeBuilder;
+import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
-import io.paxos.ReplicatedGroups;
-import io.paxos.ReplicatedLog;
-import io.paxos.StateMachine;
+import io.paxos.internal.facade.host.LocalHost;
+import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.host.HostCore;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.node.driver.Driver;
@@ -27,7 +28,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,17 +63,37 @@ class ArchitectureTest {
         rules.eachLayerUsesOnlyThoseBeforeIt().check(library);
     }
 
-    /** The facade's classes behind their default methods take functions instead of the interfaces. */
+    /** A builder must name the implementation of its interface, which closes a circle. It must stay that small. */
     @Test
-    void theInterfacesOfUsersAreInNoCircleWithTheFacade() throws IOException {
+    void theCircleOfAServerHoldsOnlyItsBuilderAndItsHandle() throws IOException {
         ClassGraph graph = new ClassGraph(library, Path.of("src", "main", "java"));
-        Predicate<String> isFacade = name -> name.startsWith("io.paxos.internal.facade.");
+        assertEquals(
+                Set.of("PaxosNode", "NodeBuilder", "NodeSetup", "NodeAwareStateMachine", "LocalNode"),
+                simpleNames(graph.tiedTo(PaxosNode.class.getName())));
+        assertEquals(
+                Set.of("PaxosHost", "HostBuilder", "HostSetup", "LocalHost"),
+                simpleNames(graph.tiedTo(PaxosHost.class.getName())));
+    }
 
-        for (Class<?> type :
-                List.of(StateMachine.class, ReplicatedLog.class, ReplicatedGroups.class, LogReader.class)) {
-            assertEquals(List.of(), graph.circleOf(type.getName(), isFacade));
-        }
-        assertFalse(graph.circleOf(PaxosNode.class.getName(), isFacade).isEmpty(), "the search finds no circle at all");
+    private static Set<String> simpleNames(Set<String> names) {
+        return names.stream()
+                .map(name -> name.substring(name.lastIndexOf('.') + 1))
+                .collect(Collectors.toSet());
+    }
+
+    @Test
+    void withoutTheCallOfEachBuilderNoTypeOfTheApiIsInACircleWithTheFacade() throws IOException {
+        ClassGraph graph = new ClassGraph(library, Path.of("src", "main", "java"));
+        graph.ignore(NodeBuilder.class, LocalNode.class);
+        graph.ignore(HostBuilder.class, LocalHost.class);
+        assertEquals(
+                List.of(),
+                topLevelTypes()
+                        .filter(type -> type.getPackageName().equals("io.paxos"))
+                        .map(type ->
+                                graph.circleOf(type.getName(), name -> name.startsWith("io.paxos.internal.facade.")))
+                        .filter(circle -> !circle.isEmpty())
+                        .toList());
     }
 
     @Test
@@ -84,7 +104,7 @@ class ArchitectureTest {
     @Test
     void theRootPackageHoldsOnlyTheApi() {
         assertEquals(
-                Set.of("HostSetup", "PackageAccess"),
+                Set.of("HostSetup", "NodeSetup"),
                 topLevelTypes()
                         .filter(type -> type.getPackageName().equals("io.paxos"))
                         .filter(type -> !type.getModifiers().contains(JavaModifier.PUBLIC))

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Which top-level class uses which. It joins the bytecode with the imports of the source, because the bytecode shows
@@ -42,6 +43,18 @@ final class ClassGraph {
 
     private static String topLevelNameOf(JavaClass type) {
         return type.getBaseComponentType().getName().replaceFirst("\\$.*", "");
+    }
+
+    /** Removes the use of one class by another. */
+    void ignore(Class<?> user, Class<?> used) {
+        uses.get(user.getName()).remove(used.getName());
+    }
+
+    /** Returns the class, and all classes that share a circle with it. */
+    Set<String> tiedTo(String start) {
+        return pathsFrom(start).keySet().stream()
+                .filter(other -> pathsFrom(other).containsKey(start))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the shortest circle from a class through one that matches, or an empty list if there is none. */

@@ -37,8 +37,9 @@ import java.util.stream.Stream;
  *   <li>{@code host.link} uses {@code node.driver} to read the state of each replica.
  *   <li>{@code host.relay} uses {@code node.apply} and {@code node.work} for the values of reads and pages.
  *   <li>{@code tables.runtime} uses {@code node.callback}, so that a blocked callback delays no other update.
+ *   <li>{@code tables.runtime} uses {@code facade} for the node's limit of commands, and its switch of formats.
  *   <li>{@code testing} uses {@code tables} to run each function twice, and {@code typed} to check each step.
- *   <li>{@code testing} uses {@code facade} for the hidden members of the API types, and {@code storage} to delete
+ *   <li>{@code testing} uses {@code facade} for the ballots and transports of nodes, and {@code storage} to delete
  *       directories.
  * </ul>
  */
@@ -127,11 +128,10 @@ final class LayerTable {
         row("json", "base base.jvm");
         row("typed", API, "base base.jvm json model store transaction");
         row("consumer", API, "base base.jvm model node.callback facade");
-        // Tables reach the node only through the API.
         row("tables.state", API, "base model store");
         row("tables.batch", API, "base tables.state");
         row("tables.codec", "base");
-        row("tables.runtime", API, "model node.callback tables.state tables.batch");
+        row("tables.runtime", API, "model node.callback facade tables.state tables.batch");
         row("tables", API, "base json model typed tables.state tables.batch tables.codec tables.runtime");
         row("testing", API, "base base.jvm model storage transport facade tables typed");
 

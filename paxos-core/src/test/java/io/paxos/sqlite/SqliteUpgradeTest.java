@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.InvalidCommandException;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
 import io.paxos.typed.Codec;
@@ -94,6 +95,8 @@ class SqliteUpgradeTest {
     }
 
     private static boolean refusesRaise(PaxosNode node) {
-        return node.clients().validate(Codec.STRING.encode("raise")).isPresent();
+        return SessionGateway.of(node.clients())
+                .validate(Codec.STRING.encode("raise"))
+                .isPresent();
     }
 }

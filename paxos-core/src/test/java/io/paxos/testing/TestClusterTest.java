@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.NodeId;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Sums;
@@ -40,7 +42,7 @@ class TestClusterTest {
 
             cluster.restart(cluster.node(1));
             PaxosNode wiped = cluster.wipe(cluster.node(2));
-            assertEquals(1, wiped.status().boot());
+            assertEquals(1, DetailedStatus.of(wiped.status()).boot());
             PaxosNode added = cluster.add();
             cluster.remove(cluster.node(3));
             cluster.wipe(added);
@@ -156,7 +158,7 @@ class TestClusterTest {
             cluster.kill(cluster.node(1));
             PaxosNode restarted = cluster.start(1);
 
-            assertFalse(restarted.configuration().transport().isReachable(second));
+            assertFalse(RunningServers.of(restarted).configuration().transport().isReachable(second));
         }
     }
 }

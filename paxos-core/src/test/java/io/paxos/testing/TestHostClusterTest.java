@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.HostLayout;
 import io.paxos.PaxosHost;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Sums;
 import io.paxos.typed.Transition;
@@ -43,7 +45,11 @@ class TestHostClusterTest {
 
             cluster.restart(cluster.host(1));
             assertEquals(
-                    1, cluster.wipe(cluster.host(2)).placementNode().status().boot());
+                    1,
+                    DetailedStatus.of(RunningServers.of(cluster.wipe(cluster.host(2)))
+                                    .placementNode()
+                                    .status())
+                            .boot());
             PaxosHost<?> added = cluster.add();
             cluster.remove(cluster.host(1));
             cluster.kill(cluster.hostOf(cluster.leader(1)));

@@ -14,6 +14,7 @@ import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
 import io.paxos.UnknownOutcomeException;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.GroupMessage;
 import io.paxos.testing.TestCluster;
 import java.time.Duration;
@@ -172,7 +173,8 @@ class TypedLogTest {
 
             String refusal = "the command needs release 2 of the state machine; first upgrade [n2, n3]";
             assertEquals(refusal, failureOf(sums.submit(-1L)).getMessage());
-            assertEquals(Optional.of(refusal), upgraded.clients().validate(Codec.LONG.encode(-1L)));
+            assertEquals(
+                    Optional.of(refusal), SessionGateway.of(upgraded.clients()).validate(Codec.LONG.encode(-1L)));
             assertEquals(5, sums.submit(5L).join());
 
             cluster.restart(cluster.node(2), next);

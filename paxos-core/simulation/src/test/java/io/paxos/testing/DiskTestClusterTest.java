@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.Entry;
 import io.paxos.simulation.FileCounter;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ class DiskTestClusterTest {
                 assertEquals(sum, add(cluster.leader(), 1));
             }
             cluster.await("all logs are trimmed", () -> cluster.nodes().stream()
-                    .allMatch(node -> node.status().floor() > 0));
+                    .allMatch(node -> DetailedStatus.of(node.status()).floor() > 0));
             // Each flush deletes the counter's file before it writes it again.
             cluster.await("the store has its file", () -> Files.exists(directory.resolve("store/current/counter")));
 

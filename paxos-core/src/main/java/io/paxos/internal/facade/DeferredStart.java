@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade;
 
+import io.paxos.NodeClosedException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -122,7 +123,7 @@ public final class DeferredStart<T> {
 
     private synchronized Optional<T> forbidUnlessStarted() {
         if (started == null) {
-            refusal = ApiAccess.api().closed("the node was closed before it started");
+            refusal = new NodeClosedException("the node was closed before it started");
             releaseUnused.run();
         }
         return Optional.ofNullable(started);

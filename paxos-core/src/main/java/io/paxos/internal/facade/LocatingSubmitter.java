@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.Outcome;
-import io.paxos.PaxosNode;
 import io.paxos.ReplicatedLog;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.facade.node.CommandSubmitter.Intake;
 import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.facade.routed.RoutedLog;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.runtime.LocalCommands;
@@ -28,8 +26,8 @@ public record LocatingSubmitter(ReplicatedLog log, Consumer<Position> onApplied)
 
     /** Submits the command. An empty timeout selects the default of the log. */
     public CompletableFuture<byte[]> submit(byte[] command, Optional<Duration> timeout) {
-        if (log instanceof PaxosNode node) {
-            LocalNode local = api().localOf(node);
+        if (log instanceof LocalNode node) {
+            RunningNode local = node.deferredStart().get();
             Duration limit = timeout.orElse(local.configuration().submitTimeout());
             return local.submitter.submit(command, limit, observing(LocalCommands::submit));
         }
@@ -41,8 +39,10 @@ public record LocatingSubmitter(ReplicatedLog log, Consumer<Position> onApplied)
     }
 
     public byte[] submitAndWait(byte[] command, Duration timeout) {
-        return log instanceof PaxosNode node
-                ? api().localOf(node).submitAndWait(command, timeout, observing(LocalCommands::submitWhenAdmitted))
+        return log instanceof LocalNode node
+                ? node.deferredStart()
+                        .get()
+                        .submitAndWait(command, timeout, observing(LocalCommands::submitWhenAdmitted))
                 : resultOf(PublicOutcomes.awaitOutcome(log, command, timeout));
     }
 

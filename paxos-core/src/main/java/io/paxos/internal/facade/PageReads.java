@@ -4,7 +4,7 @@ package io.paxos.internal.facade;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.model.Position;
 import java.time.Duration;
 import java.util.Objects;
@@ -26,7 +26,7 @@ public final class PageReads {
     /** Waits for the page. An interrupt ends the read. */
     public static LogPage await(CompletableFuture<LogPage> page) throws InterruptedException {
         try {
-            return LocalNode.await(page);
+            return RunningNode.await(page);
         } finally {
             page.cancel(false);
         }

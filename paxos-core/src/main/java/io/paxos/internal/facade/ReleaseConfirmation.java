@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
+import io.paxos.InvalidCommandException;
+import io.paxos.NodeClosedException;
+import io.paxos.UnknownOutcomeException;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.admission.Objection;
-import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.facade.node.OutcomeMapper;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.runtime.NodeRuntime;
@@ -43,9 +44,9 @@ public final class ReleaseConfirmation {
     }
 
     /** Begins the request. A trial only checks that nothing prevents the rise. */
-    public static CompletableFuture<Void> start(LocalNode node, int release, boolean isTrial, Duration timeout) {
+    public static CompletableFuture<Void> start(RunningNode node, int release, boolean isTrial, Duration timeout) {
         if (node.configuration().isWitness()) {
-            return CompletableFuture.failedFuture(api().closed(NodeOutcomes.WITNESS.detail()));
+            return CompletableFuture.failedFuture(new NodeClosedException(NodeOutcomes.WITNESS.detail()));
         }
         var confirmation = new ReleaseConfirmation(node.runtime(), release, isTrial, timeout);
         confirmation.poll();
@@ -60,7 +61,8 @@ public final class ReleaseConfirmation {
             done.completeExceptionally(OutcomeMapper.stopExceptionOf(stop));
         } else if (runtime.instruments().uptimeNanos() >= deadlineNanos) {
             String text = "the members have not agreed on release " + release + " in time, but may still do so";
-            done.completeExceptionally(api().unknownOutcome(text, SessionId.NONE, 0, CommandOutcome.SEQUENCE_UNKNOWN));
+            done.completeExceptionally(
+                    new UnknownOutcomeException(text, SessionId.NONE, 0, CommandOutcome.SEQUENCE_UNKNOWN));
         } else if (!done.isDone()) {
             if (isAsking.compareAndSet(false, true)) {
                 runtime.confirmRelease(release, isTrial, answer -> RetryTimer.POOL.execute(() -> onAnswer(answer)));
@@ -71,7 +73,7 @@ public final class ReleaseConfirmation {
 
     private void onAnswer(@Nullable Objection objection) {
         if (objection != null && !objection.isUndecided() && !wasAccepted) {
-            done.completeExceptionally(api().invalid(objection.reasonForConfirmation()));
+            done.completeExceptionally(new InvalidCommandException(objection.reasonForConfirmation()));
         } else if (objection == null && isTrial) {
             done.complete(null);
         } else {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade;
 
-import io.paxos.NodeStartException;
 import io.paxos.internal.journal.JournalException;
 import io.paxos.internal.snapshot.SnapshotException;
 import io.paxos.internal.storage.DirectoryLockedException;
@@ -45,16 +44,22 @@ public final class StartFailures {
      * Classifies a failed start. Rights, the kind of a file and the directory's content last. Locks, used ports,
      * unknown host names, missing mounts, disk errors and shortages can pass.
      */
-    public static boolean isLasting(Exception failure) {
-        List<Throwable> chain = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+    public static boolean hasLastingCause(Exception failure) {
+        return chainOf(failure).stream().anyMatch(StartFailures::isLastingCause);
+    }
+
+    private static List<Throwable> chainOf(Exception failure) {
+        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
                 .toList();
-        if (chain.stream().anyMatch(StartFailures::isLastingCause)) {
+    }
+
+    /** Like {@link #hasLastingCause}, for the library's own exception. That can also be a refusal without a cause. */
+    public static boolean isLasting(Exception failure) {
+        if (hasLastingCause(failure)) {
             return true;
         }
-        if (!(failure instanceof NodeStartException)) {
-            return false;
-        }
+        List<Throwable> chain = chainOf(failure);
         // Without a cause, no operation has failed that could succeed later.
         return chain.size() == 1
                 || (chain.stream().anyMatch(UnusableStateException.class::isInstance)

@@ -4,7 +4,7 @@ package io.paxos.internal.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.paxos.PaxosNode;
+import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -26,7 +26,7 @@ class CopyMarkerTest {
 
     @BeforeEach
     void format() {
-        PaxosNode.format(directory, CLUSTER, NODE);
+        NodeStarter.format(directory, CLUSTER, NODE);
     }
 
     private Journal open() throws IOException {

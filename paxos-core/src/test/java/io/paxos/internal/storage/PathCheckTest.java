@@ -12,6 +12,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.NodeStartException;
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class PathCheckTest {
     }
 
     private static void format(Path directory) {
-        PaxosNode.format(directory, new ClusterId("paths"), new NodeId(1));
+        NodeStarter.format(directory, new ClusterId("paths"), new NodeId(1));
     }
 
     private static void assertRefused(Path path, String reason) {

@@ -2,11 +2,11 @@
 package io.paxos.examples.kv;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.paxos.EndpointStatus;
 import io.paxos.examples.kv.node.OnceSessions;
 import io.paxos.examples.kv.redis.KvListener;
 import io.paxos.examples.kv.redis.RedisGate;
 import io.paxos.examples.login.UsersFile;
+import io.paxos.internal.facade.EndpointStatus;
 import io.paxos.internal.session.SessionCensus;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.TlsMode;

@@ -3,8 +3,6 @@ package io.paxos.examples.kv;
 
 import static io.paxos.internal.base.Checks.checkPresent;
 
-import io.paxos.ClientGateway;
-import io.paxos.HostGateway;
 import io.paxos.NodeBuilder;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
@@ -27,6 +25,8 @@ import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvStores;
 import io.paxos.examples.kv.store.StoreBound;
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
@@ -202,8 +202,9 @@ public final class KvServer implements AutoCloseable {
 
     private void serve(PaxosServer started) throws IOException {
         running = started;
-        HostGateway groups = started instanceof PaxosHost<?> host ? host.clients() : null;
-        ClientGateway gateway = groups == null ? ((PaxosNode) started).clients() : groups.placement();
+        GroupGateways groups = started instanceof PaxosHost<?> host ? GroupGateways.of(host.clients()) : null;
+        SessionGateway gateway =
+                groups == null ? SessionGateway.of(((PaxosNode) started).clients()) : groups.placement();
         if (settings.clientPort() != 0) {
             var builder = security.applyTo(NettyClientEndpoint.on(settings.host(), settings.clientPort()));
             NettyClientEndpoint newEndpoint = (groups == null ? builder.gateway(gateway) : builder.gateways(groups))

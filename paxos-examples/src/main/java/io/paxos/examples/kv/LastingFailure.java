@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.NodeStartException;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.internal.facade.StartFailures;
 
@@ -17,9 +18,14 @@ public final class LastingFailure extends OperatorException {
         super(message);
     }
 
-    /** See {@link StartFailures#isLasting}. The text of any other {@link OperatorException} is no system error. */
+    /**
+     * See {@link StartFailures#hasLastingCause}. The text of any other {@link OperatorException} is no system error.
+     */
     public static boolean isLasting(Exception failure) {
         boolean isOwnText = failure instanceof OperatorException && failure.getCause() == null;
-        return failure instanceof LastingFailure || (!isOwnText && StartFailures.isLasting(failure));
+        if (failure instanceof NodeStartException start) {
+            return start.needsOperator();
+        }
+        return failure instanceof LastingFailure || (!isOwnText && StartFailures.hasLastingCause(failure));
     }
 }

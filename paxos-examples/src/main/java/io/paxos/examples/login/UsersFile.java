@@ -5,7 +5,7 @@ import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.ClusterLayout;
-import io.paxos.EndpointStatus;
+import io.paxos.internal.facade.EndpointStatus;
 import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientLogin;

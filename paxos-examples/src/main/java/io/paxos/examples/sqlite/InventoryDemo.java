@@ -27,8 +27,7 @@ public final class InventoryDemo {
             System.out.println("n3 has reopened its database");
             for (PaxosNode node : cluster.nodes()) {
                 var answer = Inventory.CODECS.on(node).query(ReadLevel.LINEARIZABLE, "tea");
-                System.out.println(
-                        node.configuration().node() + " has " + answer.join().value() + " tea");
+                System.out.println(node.node() + " has " + answer.join().value() + " tea");
             }
         }
     }

@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.BackupListener;
 import io.paxos.Eventually;
 import io.paxos.PaxosHost;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.routed.TransactionListing;
 import io.paxos.testing.TestHostCluster;
-import io.paxos.transaction.TransactionListing;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,8 +87,9 @@ class BankBackupIT {
             hosts.await("the groups are planned", () -> !host.layout().groups().isEmpty());
             host.restoreStoppedGroups(backup, new BackupListener() {}, BankCluster.TIMEOUT);
             hosts.await("all transactions and messages end", () -> {
-                TransactionListing all =
-                        host.listTransactions(BankCluster.TIMEOUT).join();
+                TransactionListing all = RunningServers.of(host)
+                        .listTransactions(BankCluster.TIMEOUT)
+                        .join();
                 return all.uncoveredGroups().isEmpty()
                         && all.transactions().isEmpty()
                         && all.outboxes().isEmpty();

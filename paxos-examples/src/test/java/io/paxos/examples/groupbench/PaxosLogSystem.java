@@ -3,6 +3,7 @@ package io.paxos.examples.groupbench;
 
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import java.io.IOException;
@@ -65,7 +66,7 @@ final class PaxosLogSystem implements MeasuredSystem {
 
         @Override
         public Map<String, Long> counters() {
-            return Map.of("elections", node.counts().elections());
+            return Map.of("elections", RunningServers.of(node).counts().elections());
         }
 
         @Override

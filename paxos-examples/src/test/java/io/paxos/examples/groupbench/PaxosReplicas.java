@@ -6,11 +6,13 @@ import static io.paxos.examples.groupbench.MeasuredSystem.TIMEOUT;
 
 import io.paxos.HostBuilder;
 import io.paxos.Metric;
-import io.paxos.NodeTimings;
 import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.examples.groupbench.MeasuredSystem.ClusterShape;
 import io.paxos.examples.groupbench.MeasuredSystem.MeasuredServer;
+import io.paxos.internal.facade.NodeTimings;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.ServerMeters;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import java.io.IOException;
@@ -97,7 +99,7 @@ final class PaxosReplicas implements MeasuredServer {
 
     @Override
     public void observe() {
-        host.metrics().observe(new NodeTimings() {
+        ServerMeters.of(host.metrics()).observe(new NodeTimings() {
             @Override
             public void forced(long nanos, long bytes) {
                 forces.increment();
@@ -112,9 +114,10 @@ final class PaxosReplicas implements MeasuredServer {
 
     @Override
     public Map<String, Long> counters() {
-        Map<String, Long> transport = host.placementNode().transportCounters();
+        Map<String, Long> transport =
+                RunningServers.of(RunningServers.of(host).placementNode()).transportCounters();
         long elections = host.groups().stream()
-                .mapToLong(group -> group.node().counts().elections())
+                .mapToLong(group -> RunningServers.of(group.node()).counts().elections())
                 .sum();
         return Map.of(
                 "elections", elections,

@@ -8,6 +8,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.paxos.PaxosNode;
 import io.paxos.examples.lock.LockTable;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.testing.TestCluster;
 import io.paxos.transport.netty.admin.AdminServer;
@@ -138,7 +139,7 @@ class AdminCommandsTest {
         };
 
         CommandRun.of(backup).assertSucceeded();
-        assertTrue(cluster.node(2).status().snapshotSlot() > 0);
+        assertTrue(DetailedStatus.of(cluster.node(2).status()).snapshotSlot() > 0);
 
         cluster.isolate(cluster.node(2));
         CommandRun.of(backup).assertFailed(1, "cannot confirm that it is up to date");

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.PaxosNode;
 import io.paxos.examples.cli.ParsedOptions;
+import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.journal.InspectedJournal;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -172,7 +172,7 @@ class BackupCommandsTest {
 
     @Test
     void badInputIsNamed() {
-        PaxosNode.format(home.resolve("fresh"), new ClusterId("kv"), new NodeId(1));
+        NodeStarter.format(home.resolve("fresh"), new ClusterId("kv"), new NodeId(1));
         run("backup --data ~/fresh --to ~/file")
                 .assertFailed(
                         1,

@@ -8,6 +8,7 @@ import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.Entry;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
@@ -123,7 +124,8 @@ final class CounterHost {
             case "elections-up-to" ->
                 host.runningGroups().stream()
                         .filter(replica -> replica.number() <= Integer.parseInt(words[1]))
-                        .mapToLong(replica -> replica.node().counts().elections())
+                        .mapToLong(replica ->
+                                RunningServers.of(replica.node()).counts().elections())
                         .sum();
             default -> throw new IllegalArgumentException("unknown request " + words[0]);
         };

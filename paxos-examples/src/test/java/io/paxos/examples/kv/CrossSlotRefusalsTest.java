@@ -16,6 +16,7 @@ import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.Preconditions;
 import io.paxos.examples.kv.store.StorePair;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import java.io.IOException;
@@ -246,9 +247,9 @@ class CrossSlotRefusalsTest {
 
     private static void sendToFirstGroup(KvHosts hosts, RespSocket client, String request) throws IOException {
         PaxosNode node = hosts.host(1).group(1).orElseThrow().node();
-        long chosen = node.status().knownChosen();
+        long chosen = DetailedStatus.of(node.status()).knownChosen();
         client.send(request);
-        KvCluster.await("the slot", () -> node.status().knownChosen() > chosen);
+        KvCluster.await("the slot", () -> DetailedStatus.of(node.status()).knownChosen() > chosen);
     }
 
     /** Sends a transaction, whose deciding group 2 hangs until each replica gets a permit. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.GroupGateways;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -168,7 +169,7 @@ class CrossSlotTest {
                     fresh.ask(1, "READONLY", "SET b 1 EX 600", "MGET b c", "EXISTS a b c"));
             assertEquals("+OK | +QUEUED | *1 :1", fresh.ask(1, "MULTI", "EXISTS a b", "EXEC"));
             assertEquals("+OK | +OK | +QUEUED | *1 :1", fresh.ask(1, "WATCH a b c", "MULTI", "EXISTS a b", "EXEC"));
-            assertFalse(fresh.host(1).clients().hasTransactions());
+            assertFalse(GroupGateways.of(fresh.host(1).clients()).hasTransactions());
         }
     }
 

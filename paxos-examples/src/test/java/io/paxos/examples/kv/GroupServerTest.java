@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Outcome;
-import io.paxos.PaxosNode;
 import io.paxos.ReplicatedLog;
 import io.paxos.examples.kv.redis.OptionParser;
 import io.paxos.examples.kv.store.DiskKvStateMachine;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.RocksLibrary;
+import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.store.rocksdb.RocksMemory;
 import io.paxos.internal.store.rocksdb.RocksStore;
 import io.paxos.model.ClusterId;
@@ -98,7 +98,7 @@ class GroupServerTest {
 
     @Test
     void directoryOfOneLogIsRefusedWithGroups() {
-        PaxosNode.format(home.resolve("n1"), new ClusterId("paxos-kv"), new NodeId(1));
+        NodeStarter.format(home.resolve("n1"), new ClusterId("paxos-kv"), new NodeId(1));
         server(Map.of(), "--groups=2 --replicas=1").assertFailed(4, "holds one log; start without --groups");
     }
 

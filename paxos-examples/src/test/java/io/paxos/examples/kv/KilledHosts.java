@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.cluster.HostBackend;
+import io.paxos.internal.facade.node.DetailedStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,12 @@ final class KilledHosts {
                     parent, backend.host().layout().originOf(5).orElseThrow().parent());
             assertEquals(
                     List.of(hold()),
-                    backend.host().group(parent).orElseThrow().node().status().holds());
+                    DetailedStatus.of(backend.host()
+                                    .group(parent)
+                                    .orElseThrow()
+                                    .node()
+                                    .status())
+                            .holds());
         }
         try (KvClient client = new KvClient()) {
             writers.forEach(writer -> assertContinues(writer, client, cluster.port(1)));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.node.DetailedStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -55,7 +56,9 @@ class LogCommandsAfterSplitTest {
     }
 
     private int holdsIn(int group) {
-        return hosts.host(1).group(group).orElseThrow().node().status().holds().size();
+        return DetailedStatus.of(hosts.host(1).group(group).orElseThrow().node().status())
+                .holds()
+                .size();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.Internals;
 import io.paxos.NodeBuilder;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
@@ -44,7 +45,8 @@ class NodeListOptionsTest {
             delimiter = '|',
             value = {"ALL | [n1]", "all, | [n1]", "None | []", "n2,n3, | [n2, n3]", "n2 n3 | [n2, n3]"})
     void localReadsAreReadLikeOtherLists(String value, String expected) {
-        assertEquals(expected, withLocalReads(value).build().localReaders().toString());
+        assertEquals(
+                expected, Internals.check(withLocalReads(value)).localReaders().toString());
     }
 
     @Test

@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.EndpointStatus;
 import io.paxos.examples.login.PasswordHash;
 import io.paxos.examples.login.UserRight;
 import io.paxos.examples.login.UsersFile;
+import io.paxos.internal.facade.EndpointStatus;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.internal.connect.Address;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.examples.kv.cluster.HostBackend;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.HttpAnswer;
@@ -148,7 +149,10 @@ class ThirdReleaseDataIT {
         for (int node = 0; node < 3; node++) {
             HostBackend backend = (HostBackend) cluster.server(node).backend();
             assertEquals(
-                    HOLD, backend.host().group(4).orElseThrow().node().status().holds());
+                    HOLD,
+                    DetailedStatus.of(
+                                    backend.host().group(4).orElseThrow().node().status())
+                            .holds());
         }
     }
 

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.PaxosHost;
 import io.paxos.TransactionalStateMachine;
+import io.paxos.internal.facade.host.HostMetrics;
+import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.model.Entry;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.transaction.Transaction;
@@ -64,8 +65,9 @@ class TransactionCommandsTest {
                     .join()
                     .isCommitted());
             hosts.await(
-                    "the metrics appear",
-                    () -> !hosts.host(1).metrics().acrossGroups().isEmpty());
+                    "the metrics appear", () -> !HostMetrics.of(hosts.host(1).metrics())
+                            .acrossGroups()
+                            .isEmpty());
             return HttpAnswer.get(admin.localAddress().getPort(), "/metrics").body();
         }
     }
@@ -129,7 +131,8 @@ class TransactionCommandsTest {
                     run(resolve + " --force" + asAdmin).assertSucceeded());
             assertMatches("^old locks 0", run("transaction list" + server).assertSucceeded());
 
-            Path replica = PaxosHost.logDirectories(hosts.directory(1)).get(1);
+            Path replica =
+                    HostFiles.require(hosts.directory(1)).logDirectories().get(1);
             hosts.stop(hosts.host(1));
             assertMatches("known chosen to", run("journal inspect " + replica).assertSucceeded());
         }

@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.ClientGateway;
 import io.paxos.HostBuilder;
+import io.paxos.Internals;
 import io.paxos.NodeBuilder;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.Entry;
 import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
@@ -207,10 +208,10 @@ class ConfigurationPageTest {
                 .transport(new InProcessNetwork().transport(new NodeId(1)));
     }
 
-    private static ClientGateway unusedGateway() {
-        return (ClientGateway) Proxy.newProxyInstance(
-                ClientGateway.class.getClassLoader(),
-                new Class<?>[] {ClientGateway.class},
+    private static SessionGateway unusedGateway() {
+        return (SessionGateway) Proxy.newProxyInstance(
+                SessionGateway.class.getClassLoader(),
+                new Class<?>[] {SessionGateway.class},
                 (proxy, method, arguments) -> {
                     throw new AssertionError("the endpoint accepted its settings");
                 });
@@ -218,7 +219,7 @@ class ConfigurationPageTest {
 
     private static void build(Object builder) throws IOException {
         if (builder instanceof NodeBuilder node) {
-            node.build();
+            Internals.check(node);
         } else if (builder instanceof HostBuilder<?> host) {
             host.start().close();
         } else if (builder instanceof NettyTransportBuilder transport) {
@@ -232,7 +233,7 @@ class ConfigurationPageTest {
 
     private static String stateOf(Object builder) throws IllegalAccessException {
         if (builder instanceof NodeBuilder node) {
-            return node.build().toString(); // Includes the defaults that depend on other settings.
+            return Internals.check(node).toString(); // Includes the defaults that depend on other settings.
         }
         Map<String, Object> values = new TreeMap<>();
         for (Field field : builder.getClass().getDeclaredFields()) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -64,7 +65,7 @@ class InventoryTest {
             assertEquals("99 in stock", change(cluster.leader(), -1));
             cluster.startAll();
             cluster.await("all logs are trimmed", () -> cluster.nodes().stream()
-                    .allMatch(node -> node.status().floor() > 0));
+                    .allMatch(node -> DetailedStatus.of(node.status()).floor() > 0));
 
             cluster.add();
 

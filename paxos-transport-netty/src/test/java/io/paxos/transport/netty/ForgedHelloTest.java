@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Batch;
@@ -54,7 +55,8 @@ class ForgedHelloTest {
     void withoutTlsAForgedHelloKeepsARestartingMemberOut() throws Exception {
         try (TlsCluster cluster = new TlsCluster(directory)) {
             cluster.startAll(TlsMode.OFF);
-            MemberId n2 = new MemberId(N2, cluster.node(N2).status().incarnation());
+            MemberId n2 = new MemberId(
+                    N2, DetailedStatus.of(cluster.node(N2).status()).incarnation());
             stopN2(cluster);
             try (RawConnection forged = RawConnection.to(cluster.port(N1), null)) {
                 assertInstanceOf(ControlFrame.Welcome.class, forged.exchange(helloOf(n2, HIGH_BOOT)));
@@ -99,7 +101,8 @@ class ForgedHelloTest {
     void withoutTlsAForgedHelloStopsAMemberAndSpeaksForIt() throws Exception {
         try (TlsCluster cluster = new TlsCluster(directory)) {
             cluster.startAll(TlsMode.OFF);
-            MemberId n2 = new MemberId(N2, cluster.node(N2).status().incarnation());
+            MemberId n2 = new MemberId(
+                    N2, DetailedStatus.of(cluster.node(N2).status()).incarnation());
 
             try (RawConnection forged = RawConnection.to(cluster.port(N1), null)) {
                 assertInstanceOf(ControlFrame.Welcome.class, forged.exchange(helloOf(n2, HIGH_BOOT)));
@@ -115,7 +118,8 @@ class ForgedHelloTest {
     void withTlsTheSameHellosChangeNothing() throws Exception {
         try (TlsCluster cluster = new TlsCluster(directory)) {
             cluster.startAll(TlsMode.REQUIRED);
-            MemberId n2 = new MemberId(N2, cluster.node(N2).status().incarnation());
+            MemberId n2 = new MemberId(
+                    N2, DetailedStatus.of(cluster.node(N2).status()).incarnation());
 
             assertRefused(cluster, helloOf(n2, HIGH_BOOT));
             assertRefused(cluster, concat(helloOf(n2, HIGH_BOOT), acceptOf(n2, cluster)));
@@ -167,10 +171,11 @@ class ForgedHelloTest {
     }
 
     private static byte[] acceptOf(MemberId claimed, TlsCluster cluster) {
-        long openSlot = cluster.node(N1).status().knownChosen() + 5;
+        long openSlot = DetailedStatus.of(cluster.node(N1).status()).knownChosen() + 5;
         Value value = new Batch(0, 0, 1, List.of(Command.noOp())).encode(); // A malformed one could stop n1.
         Message message = new Message.Accept(new Proposal(openSlot, forgedBallot(claimed), value));
-        return encoded(new Frame(cluster.node(N1).status().founding(), 0, claimed, HIGH_BOOT, message));
+        return encoded(
+                new Frame(DetailedStatus.of(cluster.node(N1).status()).founding(), 0, claimed, HIGH_BOOT, message));
     }
 
     private static Ballot forgedBallot(MemberId claimed) {
@@ -178,6 +183,6 @@ class ForgedHelloTest {
     }
 
     private static boolean promisedForgedBallot(TlsCluster cluster, MemberId claimed) {
-        return cluster.node(N1).status().promised().compareTo(forgedBallot(claimed)) >= 0;
+        return DetailedStatus.of(cluster.node(N1).status()).promised().compareTo(forgedBallot(claimed)) >= 0;
     }
 }

@@ -3,6 +3,7 @@ package io.paxos.transport.netty;
 
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 import io.paxos.typed.Transition;
@@ -59,7 +60,7 @@ final class LocalReadBenchmark {
         measure("leased read of another key", seconds, () -> query(reader, ReadLevel.LEASED, "other"));
         measure("leased read of a written key", seconds, () -> query(reader, ReadLevel.LEASED, "key1"));
         measure("write", seconds, () -> CODECS.on(leader).submit("key1").join());
-        reader.configuration().transport().close();
+        RunningServers.of(reader).configuration().transport().close();
         measure("write after the reader's end", 2, () -> CODECS.on(leader)
                 .submit("key1")
                 .join());

@@ -8,6 +8,7 @@ import static io.paxos.transport.netty.internal.member.Fixtures.N3;
 import static io.paxos.transport.netty.internal.member.Fixtures.until;
 
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.model.Ballot;
 import io.paxos.model.NodeId;
 import java.io.IOException;
@@ -113,7 +114,9 @@ final class TlsCluster implements AutoCloseable {
 
     /** Returns the promised ballots, which every election changes. */
     Set<Ballot> promises() {
-        return NODES.stream().map(id -> node(id).status().promised()).collect(Collectors.toSet());
+        return NODES.stream()
+                .map(id -> DetailedStatus.of(node(id).status()).promised())
+                .collect(Collectors.toSet());
     }
 
     void startLoad() {

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.backup;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
 import io.paxos.BackupReport;
-import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
+import io.paxos.ReadTimedOutException;
 import io.paxos.internal.facade.host.HeapUse;
 import io.paxos.internal.facade.host.HostRuntime;
 import io.paxos.internal.facade.routed.CallValues;
@@ -82,7 +80,7 @@ public final class ConsistentBackup {
         this.listener = listener;
     }
 
-    /** Implements {@link PaxosHost#backupConsistently}. */
+    /** Implements {@code PaxosHost.backupConsistently}. */
     public BackupReport write(Path target) throws IOException, InterruptedException {
         host.prepareToBlock();
         CommitClock clock = host.core.commitClock();
@@ -123,7 +121,7 @@ public final class ConsistentBackup {
     private final class BlockingPort implements BackupPort {
         private final ConsistentBackupFiles files;
         private final JointReadPort reads =
-                new JointReadPort(host::presentTime, host.relay::groupNumbers, api()::readTimedOut);
+                new JointReadPort(host::presentTime, host.relay::groupNumbers, ReadTimedOutException::new);
         private final Map<Path, BackupInfo> written = new LinkedHashMap<>();
         private final List<CompletableFuture<?>> waking = new ArrayList<>();
         private Attempt attempt = new Attempt();

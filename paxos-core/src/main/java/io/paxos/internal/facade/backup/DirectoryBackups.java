@@ -3,7 +3,6 @@ package io.paxos.internal.facade.backup;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.Backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
 import io.paxos.BackupOption;
@@ -35,7 +34,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Copies and restores the directory of one log. Implements {@link Backup}. */
+/** Copies and restores the directory of one log. Implements {@code Backup}. */
 public final class DirectoryBackups {
     private DirectoryBackups() {}
 

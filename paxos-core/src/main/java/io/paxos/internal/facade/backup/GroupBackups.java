@@ -3,13 +3,11 @@ package io.paxos.internal.facade.backup;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.Backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
 import io.paxos.BackupOption;
 import io.paxos.BackupReport;
 import io.paxos.GroupLayout;
-import io.paxos.PaxosHost;
 import io.paxos.internal.facade.host.HeapUse;
 import io.paxos.internal.facade.host.HostRuntime;
 import io.paxos.internal.facade.host.RunningHost;
@@ -22,6 +20,7 @@ import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.internal.journal.SurvivingLog;
 import io.paxos.internal.model.GroupName;
+import io.paxos.internal.node.runtime.WallClock;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.internal.storage.IoFailures;
 import io.paxos.model.NodeId;
@@ -77,7 +76,7 @@ public final class GroupBackups {
     private final Map<Integer, NodeBackup> begun = new TreeMap<>();
     private final Set<Integer> held = new TreeSet<>();
 
-    /** Implements {@link PaxosHost#backup}. */
+    /** Implements {@code PaxosHost.backup}. */
     public BackupReport write(RunningHost<?> host, Path target) throws IOException, InterruptedException {
         HostRuntime<?> runtime = host.runtime;
         runtime.prepareToBlock();
@@ -177,7 +176,7 @@ public final class GroupBackups {
         }
     }
 
-    /** Implements {@link Backup#copyGroups}. */
+    /** Implements {@code Backup.copyGroups}. */
     public BackupReport copy(Path hostDirectory, Path target, BackupOption... options)
             throws IOException, InterruptedException {
         HostFiles host = HostFiles.require(hostDirectory);
@@ -185,7 +184,7 @@ public final class GroupBackups {
         writer.prepare(hostDirectory);
         writeAll(writer, host.groups(), (group, file) -> {
             Path replica = Objects.requireNonNull(host.directoryOf(group));
-            return Backup.copy(replica, file, new GroupWarnings(group), options);
+            return DirectoryBackups.copy(replica, file, new GroupWarnings(group), WallClock.epochMicros(), options);
         });
         checkIo(!covered.isEmpty(), hostDirectory + " holds no replica");
         Path any = Objects.requireNonNull(host.directoryOf(covered.first()));
@@ -196,7 +195,7 @@ public final class GroupBackups {
         return reportOf(IntStream.rangeClosed(1, hashSlotGroups).boxed().toList());
     }
 
-    /** Implements {@link Backup#verifyGroups}. */
+    /** Implements {@code Backup.verifyGroups}. */
     public BackupReport verify(Path directory) throws IOException {
         checkIo(Files.isDirectory(directory), directory + " is not a directory");
         BackupManifest manifest = BackupManifest.in(directory);

@@ -10,7 +10,7 @@ import io.paxos.internal.facade.host.HostRuntime;
 import io.paxos.internal.facade.host.NodeHandle;
 import io.paxos.internal.facade.host.PlanSubmitter;
 import io.paxos.internal.facade.node.DirectoryProbes;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.facade.node.StateSizes;
 import io.paxos.internal.host.agent.ReplicaDirectories;
 import io.paxos.internal.host.agent.RestoredDirectory;
@@ -316,6 +316,6 @@ record GroupRestore(
 
     private void await(Function<PlacementPlanner, Plan> command) throws InterruptedException {
         host.prepareToBlock();
-        LocalNode.await(plans.submit(command, timeout));
+        RunningNode.await(plans.submit(command, timeout));
     }
 }

@@ -9,13 +9,12 @@ import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.KeyedStateMachine;
 import io.paxos.PaxosException;
-import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.RestoreReport;
 import io.paxos.internal.facade.host.HostHealth;
 import io.paxos.internal.facade.host.HostRuntime;
 import io.paxos.internal.facade.host.PlanSubmitter;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.backup.BackupManifest;
 import io.paxos.internal.host.backup.RestoreSource;
 import io.paxos.internal.host.placement.GroupRecord;
@@ -60,7 +59,7 @@ public final class HostRestores {
         this.layouts = layouts;
     }
 
-    /** Implements {@link PaxosHost#restoreGroup}. */
+    /** Implements {@code PaxosHost.restoreGroup}. */
     public RestoreReport restoreOne(int group, Path path, BackupListener listener, Duration timeout, boolean isForced)
             throws IOException, InterruptedException {
         begin();
@@ -73,7 +72,7 @@ public final class HostRestores {
         }
     }
 
-    /** Implements {@link PaxosHost#restoreStoppedGroups}. */
+    /** Implements {@code PaxosHost.restoreStoppedGroups}. */
     public SortedMap<Integer, RestoreReport> restoreStopped(
             Path path, BackupListener listener, Duration timeout, boolean isForced)
             throws IOException, InterruptedException {
@@ -122,7 +121,7 @@ public final class HostRestores {
     private List<Integer> createdGroups(RestoreSource source, BackupListener listener, Duration timeout)
             throws IOException, InterruptedException {
         host.prepareToBlock();
-        var unused = LocalNode.await(host.placementNode.read(ReadLevel.LINEARIZABLE, () -> true, timeout));
+        var unused = RunningNode.await(host.placementNode.read(ReadLevel.LINEARIZABLE, () -> true, timeout));
         Placement placement = host.placement();
         int replicas = Objects.requireNonNull(placement.settings()).replicas();
         BackupObserver observer = new ListenerObserver(listener);
@@ -166,7 +165,7 @@ public final class HostRestores {
             Collection<Integer> groups, RestoreSource source, BackupListener listener, Duration timeout)
             throws IOException, InterruptedException {
         host.prepareToBlock();
-        var unused = LocalNode.await(host.placementNode.read(ReadLevel.LINEARIZABLE, () -> true, timeout));
+        var unused = RunningNode.await(host.placementNode.read(ReadLevel.LINEARIZABLE, () -> true, timeout));
         if (isExchangeInUse()) {
             return true;
         }
@@ -214,7 +213,7 @@ public final class HostRestores {
         while (!host.placement().groups().keySet().containsAll(groups)
                 || !host.placement().deletedGroups().containsAll(deleted)) {
             long revision = host.placement().revision();
-            LocalNode.await(plans.submit(planner -> planner.restoreTenants(groups, deleted), timeout));
+            RunningNode.await(plans.submit(planner -> planner.restoreTenants(groups, deleted), timeout));
             var unused = host.thread.await(() -> host.placement().revision() > revision, timeout.toMillis());
         }
     }
@@ -245,7 +244,7 @@ public final class HostRestores {
     private void addChildren(SortedMap<Integer, Integer> children, Duration timeout) throws InterruptedException {
         if (!children.isEmpty()) {
             host.prepareToBlock();
-            LocalNode.await(plans.submit(planner -> planner.restoreChildren(children), timeout));
+            RunningNode.await(plans.submit(planner -> planner.restoreChildren(children), timeout));
             var unused = host.thread.await(
                     () -> host.placement().groups().keySet().containsAll(children.keySet()), timeout.toMillis());
         }

@@ -4,9 +4,8 @@ package io.paxos.internal.facade.backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
 import io.paxos.BackupReport;
-import io.paxos.PaxosNode;
 import io.paxos.ReadResult;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.node.backup.BackupWriter;
 import io.paxos.internal.storage.IoFailures;
 import io.paxos.internal.storage.PathCheck;
@@ -23,16 +22,16 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A backup of a running node. It includes every command that was acknowledged before {@link #begin}. */
-public record NodeBackup(LocalNode node, CompletableFuture<ReadResult<@Nullable Void>> confirmation) {
+public record NodeBackup(RunningNode node, CompletableFuture<ReadResult<@Nullable Void>> confirmation) {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(1);
 
     /** Asks a quorum whether the node is up to date, without waiting. */
-    public static NodeBackup begin(LocalNode node) {
+    public static NodeBackup begin(RunningNode node) {
         return new NodeBackup(node, node.catchUp());
     }
 
-    /** Implements {@link PaxosNode#backup}. */
-    public static BackupReport write(LocalNode node, Path file) throws IOException, InterruptedException {
+    /** Implements {@code PaxosNode.backup}. */
+    public static BackupReport write(RunningNode node, Path file) throws IOException, InterruptedException {
         node.prepareToBlock();
         BackupWriter.checkTarget(PathCheck.locate(node.configuration().directory()), file);
         return new BackupReport(Map.of(file, begin(node).writeTo(file, new BackupListener() {})), List.of(), List.of());

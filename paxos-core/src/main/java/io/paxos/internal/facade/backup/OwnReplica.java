@@ -3,12 +3,11 @@ package io.paxos.internal.facade.backup;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.Backup;
 import io.paxos.BackupListener;
 import io.paxos.internal.facade.host.HostRuntime;
 import io.paxos.internal.facade.host.NodeHandle;
 import io.paxos.internal.facade.node.DirectoryProbes;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.facade.node.StateSizes;
 import io.paxos.internal.host.agent.ReplicaDirectories;
 import io.paxos.internal.host.agent.ReplicaDirectory;
@@ -89,7 +88,7 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
     /** Throws if the replica is still catching up, or if it is damaged while another voter could be the source. */
     void requireComplete(GroupRecord.Log log, Duration timeout) throws IOException, InterruptedException {
         host.wakeAndAwait(List.of(group));
-        LocalNode node = host.group(group).map(NodeHandle::node).orElse(null);
+        RunningNode node = host.group(group).map(NodeHandle::node).orElse(null);
         // A group that has never had a leader has no slots that this replica could lack.
         boolean isNew = node != null && log.leader().isNone() && node.status().knownChosen() == 0;
         boolean isComplete = (node == null || isNew) ? log.settled().isVoter(member()) : catchesUp(node, timeout);
@@ -106,20 +105,20 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
     }
 
     /** Without a leader, the replica cannot get any further, so it only has to load its own log. */
-    private boolean catchesUp(LocalNode node, Duration timeout) throws InterruptedException {
+    private boolean catchesUp(RunningNode node, Duration timeout) throws InterruptedException {
         CompletableFuture<?> read = node.catchUp();
         var unused = host.thread.await(() -> read.isDone() || isLoadedWithoutLeader(node), timeout.toMillis());
         return (read.isDone() && !read.isCompletedExceptionally()) || isLoadedWithoutLeader(node);
     }
 
-    private static boolean isLoadedWithoutLeader(LocalNode node) {
+    private static boolean isLoadedWithoutLeader(RunningNode node) {
         return node.leader().isEmpty() && !node.status().isLoading();
     }
 
     private @Nullable String damage() {
         try {
             if (!DirectoryProbes.hasStore(path)) {
-                var unused = Backup.copy(path, OutputStream.nullOutputStream(), new BackupListener() {});
+                var unused = DirectoryBackups.copy(path, OutputStream.nullOutputStream(), new BackupListener() {});
                 return null;
             }
             InspectedJournal log = InspectedJournal.of(path);

@@ -4,7 +4,7 @@ package io.paxos.internal.facade.backup;
 import io.paxos.BackupListener;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.backup.ChunkPipe;
 import io.paxos.internal.host.relay.ReplicaCall;
 import io.paxos.internal.host.runtime.RelayThread;
@@ -44,13 +44,13 @@ public final class ServedBackup {
         }
     }
 
-    private final LocalNode node;
+    private final RunningNode node;
 
     // Guarded by this object.
     private final Map<Long, Lease> leases = new HashMap<>();
     private @Nullable CompletableFuture<?> snapshot;
 
-    public ServedBackup(LocalNode node) {
+    public ServedBackup(RunningNode node) {
         this.node = node;
     }
 

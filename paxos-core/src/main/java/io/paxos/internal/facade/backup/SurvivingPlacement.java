@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.backup;
 
-import io.paxos.Backup;
 import io.paxos.BackupListener;
 import io.paxos.PaxosNode;
 import io.paxos.internal.facade.host.HostDirectory;
 import io.paxos.internal.facade.host.PlacementStateMachine;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.node.runtime.WallClock;
 import io.paxos.internal.storage.DirectoryTree;
 import io.paxos.internal.storage.FileTree;
 import io.paxos.model.ClusterId;
@@ -44,7 +44,14 @@ final class SurvivingPlacement {
         try {
             ClusterId cluster = new ClusterId(scratch.getFileName().toString());
             NodeId only = new NodeId(1);
-            var unused = Backup.restore(source, scratch.resolve(COPY), cluster, only, new BackupListener() {});
+            var unused = DirectoryBackups.restoreAt(
+                    WallClock.epochMicros(),
+                    source,
+                    scratch.resolve(COPY),
+                    cluster,
+                    only,
+                    new BackupListener() {},
+                    writer -> {});
             PlacementStateMachine machine = new PlacementStateMachine(() -> {});
             try (PaxosNode node = PaxosNode.builder()
                     .cluster(cluster)

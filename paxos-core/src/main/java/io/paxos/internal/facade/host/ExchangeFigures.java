@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.group.exchange.Exchange;
 import io.paxos.internal.group.exchange.ExchangeStatus;
 import io.paxos.internal.group.exchange.SlotLocks;
@@ -50,7 +50,7 @@ record ExchangeFigures(
      * Returns null if the group has exchanged nothing. A replica that is not ready reports no ages and no full outbox,
      * because its group may have ended them long ago.
      */
-    static @Nullable ExchangeFigures of(LocalNode replica) {
+    static @Nullable ExchangeFigures of(RunningNode replica) {
         Exchange exchange = replica.rules().exchange();
         ExchangeStatus status = exchange.status();
         if (status == null) {

@@ -6,7 +6,7 @@ import static io.paxos.internal.facade.node.ScopedMetric.gauge;
 import static io.paxos.internal.facade.node.ScopedMetric.seconds;
 
 import io.paxos.internal.facade.host.ExchangeFigures.Totals;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.facade.node.ScopedMetric;
 import io.paxos.internal.host.runtime.RelayThread;
 import java.util.HashMap;
@@ -33,8 +33,8 @@ final class ExchangeMetrics {
     private final IntSupplier firstOtherGroup;
     private final List<ScopedMetric> ofHost = metrics("paxos.groups.", HOST);
     private final List<ScopedMetric> ofOtherGroups = tagged(OTHER, OtherGroupMetrics.OTHER);
-    private final Map<LocalNode, List<ScopedMetric>> ofReplicas = new WeakHashMap<>();
-    private final Map<LocalNode, Totals> lastTotals = new WeakHashMap<>();
+    private final Map<RunningNode, List<ScopedMetric>> ofReplicas = new WeakHashMap<>();
+    private final Map<RunningNode, Totals> lastTotals = new WeakHashMap<>();
 
     private Map<Integer, ExchangeFigures> figures = Map.of();
     private long dueMillis = Long.MIN_VALUE;
@@ -52,7 +52,7 @@ final class ExchangeMetrics {
         return current().containsKey(OTHER) ? ofOtherGroups : List.of();
     }
 
-    synchronized List<ScopedMetric> of(int group, LocalNode replica) {
+    synchronized List<ScopedMetric> of(int group, RunningNode replica) {
         return current().containsKey(group)
                 ? ofReplicas.computeIfAbsent(replica, absent -> tagged(group, group))
                 : List.of();

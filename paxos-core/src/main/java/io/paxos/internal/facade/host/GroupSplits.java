@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.ClusterLayout;
 import io.paxos.LogOrigin;
+import io.paxos.NoLeaderException;
 import io.paxos.ReadLevel;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.host.placement.Placement;
@@ -50,8 +49,8 @@ public record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
             throw cancelled(Objects.requireNonNull(host.placement().groups().get(group)));
         }
         if (!isDecided) {
-            throw api().noLeader("the split of group " + group + " has not ended after " + timeout + ", and continues: "
-                    + describeWait(child));
+            throw new NoLeaderException("the split of group " + group + " has not ended after " + timeout
+                    + ", and continues: " + describeWait(child));
         }
         return child.number();
     }
@@ -66,7 +65,7 @@ public record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
                     () -> hasEnded(host.placement())
                             || host.placement().owners().size() > owners,
                     timeout)) {
-                throw api().noLeader("the splits have not ended after " + timeout + ", and continue: "
+                throw new NoLeaderException("the splits have not ended after " + timeout + ", and continue: "
                         + describeSeries(host.placement()).orElse("a new group has no leader"));
             }
         }
@@ -168,6 +167,6 @@ public record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
 
     private <T> T join(CompletableFuture<T> future) throws InterruptedException {
         host.prepareToBlock();
-        return LocalNode.await(future);
+        return RunningNode.await(future);
     }
 }

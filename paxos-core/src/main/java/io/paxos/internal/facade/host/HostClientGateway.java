@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
-import io.paxos.ClientGateway;
 import io.paxos.ClusterLayout;
-import io.paxos.EndpointStatus;
-import io.paxos.HostGateway;
 import io.paxos.ReadLevel;
+import io.paxos.internal.facade.EndpointStatus;
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.facade.routed.HostRelay;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.runtime.request.WildcardHosts;
@@ -13,20 +13,20 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Implements the {@link HostGateway} of a host. */
-public record HostClientGateway(RunningHost<?> host) implements HostGateway {
+/** Implements the {@link GroupGateways} of a host. */
+public record HostClientGateway(RunningHost<?> host) implements GroupGateways {
     @Override
-    public Optional<ClientGateway> group(int number) {
+    public Optional<SessionGateway> group(int number) {
         return host.group(number).map(group -> group.node().gateway);
     }
 
     @Override
-    public Optional<ClientGateway> runningGroup(int number) {
+    public Optional<SessionGateway> runningGroup(int number) {
         return host.runtime.group(number).map(group -> group.node().gateway);
     }
 
     @Override
-    public void runAtEnd(int group, ClientGateway replica, Runnable action) {
+    public void runAtEnd(int group, SessionGateway replica, Runnable action) {
         host.runtime
                 .group(group)
                 .map(NodeHandle::node)
@@ -35,7 +35,7 @@ public record HostClientGateway(RunningHost<?> host) implements HostGateway {
     }
 
     @Override
-    public ClientGateway placement() {
+    public SessionGateway placement() {
         return host.runtime.placementNode.gateway;
     }
 

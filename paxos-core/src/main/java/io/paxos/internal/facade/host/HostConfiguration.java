@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
-import io.paxos.HostBuilder;
-import io.paxos.LeaderTask;
-import io.paxos.NodeBuilder;
-import io.paxos.PaxosHost;
 import io.paxos.StateMachine;
+import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.host.HostSettings;
 import io.paxos.internal.host.agent.AgentSettings;
 import io.paxos.internal.host.agent.HostPorts;
@@ -20,14 +17,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checked settings of a {@link HostBuilder}.
+ * The checked settings of a {@code HostBuilder}.
  *
  * @param relayExecutor completes the relay's futures. They never run inline, because all groups would wait
  * @param commitClocks creates the clock of a start
@@ -44,7 +40,7 @@ public record HostConfiguration<M extends StateMachine>(
         OptionalInt meteredGroupsMax,
         long stateBytesMax,
         @Nullable ToLongFunction<? super M> stateBytes,
-        List<BiFunction<PaxosHost<M>, Integer, @Nullable LeaderTask>> leaderTasks,
+        int leaderTaskCount,
         List<NodeId> localReaders,
         Duration submitTimeout,
         @Nullable Executor relayExecutor,
@@ -55,10 +51,11 @@ public record HostConfiguration<M extends StateMachine>(
     /** Creates the builders of the host's nodes. They still lack their transport and state machine. */
     public interface Nodes {
         /** The result formats no directory unless the host has never belonged to a cluster. */
-        NodeBuilder placement(boolean isNewHost);
+        CheckedConfiguration placement(boolean isNewHost, Transport link, StateMachine machine);
 
         /** The result also lacks its directory. */
-        NodeBuilder replica(HostPorts.ReplicaStart start);
+        CheckedConfiguration replica(
+                HostPorts.ReplicaStart start, Path files, Transport link, @Nullable StateMachine machine);
     }
 
     public AgentSettings agentSettings() {

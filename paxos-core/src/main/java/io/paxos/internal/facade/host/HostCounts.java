@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
-import io.paxos.NodeCounts;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.node.RunningNode;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -16,11 +16,11 @@ final class HostCounts {
 
     /** The part of one replica in the sums. */
     final class Share {
-        private final LocalNode replica;
+        private final RunningNode replica;
         private NodeCounts counted = NONE;
         private volatile boolean isRead;
 
-        private Share(LocalNode replica) {
+        private Share(RunningNode replica) {
             this.replica = replica;
         }
 
@@ -51,12 +51,12 @@ final class HostCounts {
         }
     }
 
-    private final LocalNode placementNode;
+    private final RunningNode placementNode;
     private final Set<Share> read = new LinkedHashSet<>();
     private NodeCounts sums = NONE;
 
     /** @param placementNode supplies the uptime */
-    HostCounts(LocalNode placementNode) {
+    HostCounts(RunningNode placementNode) {
         this.placementNode = placementNode;
     }
 
@@ -64,7 +64,7 @@ final class HostCounts {
         return placementNode.runtime().instruments().uptimeNanos();
     }
 
-    Share add(LocalNode replica) {
+    Share add(RunningNode replica) {
         Share share = new Share(replica);
         share.onActivity();
         return share;

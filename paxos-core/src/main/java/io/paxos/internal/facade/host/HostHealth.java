@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.NodeEnd;
 import io.paxos.NodeHealth;
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.ProblemCode;
+import io.paxos.internal.facade.HealthReport;
 import io.paxos.internal.facade.node.HealthReasons;
 import io.paxos.internal.facade.node.UnknownNodes;
 import io.paxos.internal.host.placement.GroupRecord;
@@ -64,7 +63,7 @@ public final class HostHealth {
     public NodeHealth judge() {
         NodeEnd end = host.end();
         if (end != null) {
-            return api().health(false, false, List.of(ProblemCode.STOPPED.problem(end.reason())));
+            return new HealthReport(false, false, List.of(ProblemCode.STOPPED.problem(end.reason())));
         }
         Placement placement = host.placement();
         List<Problem> reasons = new ArrayList<>();
@@ -88,7 +87,7 @@ public final class HostHealth {
         ofGroups.addAll(ProblemCode.CONFIGURATION.problems(host.unlistedDirectories()));
         ofGroups.addAll(recentReasonsOfGroups(placement));
         reasons.addAll(shorten(ofGroups));
-        return api().health(true, isReady && !isDrained, reasons);
+        return new HealthReport(true, isReady && !isDrained, reasons);
     }
 
     private ProblemCode codeOfFailed(int group) {

@@ -1,38 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
-import io.paxos.HostBuilder;
 import io.paxos.LeaderTask;
 import io.paxos.Leadership;
-import io.paxos.PaxosHost;
 import io.paxos.StateMachine;
 import io.paxos.internal.node.runtime.request.LeaderTasks;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives each replica of a host the tasks of {@link HostBuilder#whileLeading}, and stops all at the host's end. */
+/** Gives each replica of a host the tasks of {@code HostBuilder.whileLeading}, and stops all at the host's end. */
 public final class HostLeaderTasks<M extends StateMachine> {
-    private final List<BiFunction<PaxosHost<M>, Integer, @Nullable LeaderTask>> factories;
-    private final CompletableFuture<PaxosHost<M>> host = new CompletableFuture<>();
+    /** Calls the application's factories. */
+    interface Factories {
+        /** Returns the result of the factory with this index. Null means that the group has no such task. */
+        @Nullable
+        LeaderTask create(int index, int group);
+    }
+
+    private final int factoryCount;
+    private final CompletableFuture<Factories> factories = new CompletableFuture<>();
     private volatile boolean isStopping;
 
-    HostLeaderTasks(List<BiFunction<PaxosHost<M>, Integer, @Nullable LeaderTask>> factories) {
-        this.factories = factories;
+    HostLeaderTasks(int factoryCount) {
+        this.factoryCount = factoryCount;
     }
 
     /** Releases the tasks. A replica may lead before the host's object exists. */
-    public void begin(PaxosHost<M> started) {
-        host.complete(started);
+    void begin(Factories ofHost) {
+        factories.complete(ofHost);
     }
 
     void addTo(NodeHandle<M> replica) {
         if (isStopping) {
             return;
         }
-        for (var factory : factories) {
+        for (int factory = 0; factory < factoryCount; factory++) {
             GroupTask task = new GroupTask(factory, replica.number());
             task.removal.complete(replica.node().whileLeading(task));
         }
@@ -50,19 +54,19 @@ public final class HostLeaderTasks<M extends StateMachine> {
 
     /** Calls the factory on the task's thread. So a factory that throws or blocks does not affect the replica. */
     private final class GroupTask implements LeaderTask {
-        private final BiFunction<PaxosHost<M>, Integer, @Nullable LeaderTask> factory;
+        private final int factory;
         private final int group;
         private final CompletableFuture<Runnable> removal = new CompletableFuture<>();
         private volatile @Nullable LeaderTask created;
 
-        GroupTask(BiFunction<PaxosHost<M>, Integer, @Nullable LeaderTask> factory, int group) {
+        GroupTask(int factory, int group) {
             this.factory = factory;
             this.group = group;
         }
 
         @Override
         public AutoCloseable start(Leadership leadership) throws Exception {
-            LeaderTask task = created != null ? created : factory.apply(host.join(), group);
+            LeaderTask task = created != null ? created : factories.join().create(factory, group);
             if (task == null) {
                 removal.join().run();
                 return () -> {};

@@ -5,16 +5,13 @@ import static io.paxos.internal.facade.node.ScopedMetric.flag;
 import static io.paxos.internal.facade.node.ScopedMetric.gauge;
 
 import io.paxos.GroupLayout;
-import io.paxos.GroupSplit;
-import io.paxos.HostMetrics;
-import io.paxos.NodeCounts;
-import io.paxos.NodeTimings;
-import io.paxos.PaxosHost;
 import io.paxos.internal.base.health.MonitoredTask;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.NodeTimings;
 import io.paxos.internal.facade.node.NodeMetricSet;
 import io.paxos.internal.facade.node.ProblemMetrics;
 import io.paxos.internal.facade.node.RecentFigures;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.facade.node.ScopedMetric;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.internal.model.HoldName;
@@ -37,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /** Defines and measures the metrics of {@link HostMetrics}, whose methods state the contracts. Thread-safe. */
 public final class HostMetricSet {
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosHost");
     private static final int METERED_GROUPS_OF_LARGE_CLUSTER = 256;
     private static final long FIGURES_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SAMPLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -53,7 +50,7 @@ public final class HostMetricSet {
     private final SplitPauses pauses = new SplitPauses();
     private final ExchangeMetrics exchange;
     private final ReplicaMetrics placement;
-    private final Map<LocalNode, ReplicaMetrics> replicas = new ConcurrentHashMap<>();
+    private final Map<RunningNode, ReplicaMetrics> replicas = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<NodeTimings> observers = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isSampling = new AtomicBoolean();
 
@@ -160,7 +157,7 @@ public final class HostMetricSet {
     }
 
     private void add(NodeHandle<?> group) {
-        LocalNode node = group.node();
+        RunningNode node = group.node();
         if (replicas.putIfAbsent(node, new ReplicaMetrics(group.number(), node)) == null) {
             HostCounts.Share share = counts.add(node);
             var unused = node.observe(new ReplicaTimings(share));
@@ -222,7 +219,7 @@ public final class HostMetricSet {
         return running;
     }
 
-    private List<LocalNode> otherReplicas() {
+    private List<RunningNode> otherReplicas() {
         int firstOther = firstOtherGroup();
         return replicas.values().stream()
                 .filter(replica -> replica.group >= firstOther)
@@ -298,11 +295,11 @@ public final class HostMetricSet {
     /** Selects and tags the metrics of one replica. It repeats that only after they have changed. */
     private final class ReplicaMetrics {
         private final int group;
-        private final LocalNode node;
+        private final RunningNode node;
         private final NodeMetricSet source;
         private volatile Listing listing = new Listing(List.of(), List.of(), List.of());
 
-        ReplicaMetrics(int group, LocalNode node) {
+        ReplicaMetrics(int group, RunningNode node) {
             this.group = group;
             this.node = node;
             this.source = new NodeMetricSet(node, recent, counts::total);

@@ -4,7 +4,7 @@ package io.paxos.internal.facade.host;
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.ProblemCode;
 import io.paxos.internal.facade.node.HealthReasons;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.node.driver.DriverStatus;
@@ -136,7 +136,7 @@ public final class HostReadiness {
         return host.core.hasReplica(local -> local.status().ready() && serves(local.node()));
     }
 
-    private static boolean serves(LocalNode replica) {
+    private static boolean serves(RunningNode replica) {
         return replica.runtime().serviceState().isReady();
     }
 

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
-import io.paxos.HostedGroup;
-import io.paxos.NodeBuilder;
 import io.paxos.NodeEnd;
 import io.paxos.NodeStartException;
 import io.paxos.Outcome;
-import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
@@ -20,6 +15,7 @@ import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.facade.node.InitialState;
 import io.paxos.internal.facade.node.LocalNode;
 import io.paxos.internal.facade.node.NodeStarter;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.facade.node.StartedLog;
 import io.paxos.internal.facade.routed.HostRelay;
 import io.paxos.internal.facade.routed.NodeRelayTarget;
@@ -73,7 +69,7 @@ import org.slf4j.LoggerFactory;
 
 /** Gives a {@link HostCore} threads, files and the nodes of the API, and shuts it down. */
 public final class HostRuntime<M extends StateMachine> implements HostPlatform<NodeHandle<M>>, AgentThread.Host {
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosHost");
 
     private static final int RESERVE_BYTES = 1 << 20;
     private static final int CLOSING_TRANSFERS_MAX = 32;
@@ -84,7 +80,7 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
     public final AgentThread thread;
     public final HostCore<NodeHandle<M>> core;
     final PlacementStateMachine machine;
-    public final LocalNode placementNode;
+    public final RunningNode placementNode;
     public final HostReadiness readiness;
     public final HostLeaderTasks<M> leaderTasks;
     public final HostRelay relay;
@@ -112,7 +108,7 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
         this.configuration = configuration;
         this.directory = directory;
         this.readiness = new HostReadiness(this);
-        this.leaderTasks = new HostLeaderTasks<>(configuration.leaderTasks());
+        this.leaderTasks = new HostLeaderTasks<>(configuration.leaderTaskCount());
         String name = configuration.node().toString();
         this.thread =
                 new AgentThread(name, 2 * configuration.coreSettings().timing().heartbeatMillis(), tasks);
@@ -134,17 +130,16 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
                         ? List.of("the host log cannot be written, so each group forces alone; check the disk")
                         : List.of());
         threads.setTickListener(core.journals().log()::tick);
-        CheckedConfiguration ofPlacement = api().check(configuration
+        CheckedConfiguration ofPlacement = configuration
                 .nodes()
-                .placement(directory.identity().founding().isNone())
-                .transport(core.links().placementTransport())
-                .stateMachine(machine));
+                .placement(
+                        directory.identity().founding().isNone(), core.links().placementTransport(), machine);
         StartedLog started = NodeStarter.start(
                 ofPlacement,
                 core.placementEnvironment(),
                 configuration.coreSettings().journal(),
                 HostDirectory.measuredIn(configuration.directory()));
-        this.placementNode = new LocalNode(ofPlacement, started, true);
+        this.placementNode = new RunningNode(ofPlacement, started, true);
         this.placementHandle = new NodeHandle<M>(0, placementNode, null, this);
     }
 
@@ -239,7 +234,7 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
         return !core.dormant().contains(group);
     }
 
-    /** Implements {@link PaxosHost#waitingGroups}. */
+    /** Implements {@code PaxosHost.waitingGroups}. */
     public SortedMap<Integer, PaxosNode> waitingGroups() {
         SortedMap<Integer, PaxosNode> waiting = new TreeMap<>();
         replicas().stream()
@@ -366,28 +361,26 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
 
     @Override
     public NodeHandle<M> start(HostPorts.ReplicaStart start, ReplicaParts parts) {
-        NodeBuilder settings = configuration
-                .nodes()
-                .replica(start)
-                .directory(directory.replicas().pathOf(start.directory()))
-                .transport(parts.link());
+
         if (start.isWitness()) {
-            return new NodeHandle<>(start.group(), startNode(start, settings, parts), null, this);
+            return new NodeHandle<>(start.group(), startNode(start, null, parts), null, this);
         }
         M stateMachine = relayMachineOf(start.group()).createForReplica();
-        LocalNode node = startNode(start, settings.stateMachine(stateMachine), parts);
-        var group = new HostedGroup<>(start.group(), api().export(node), stateMachine);
+        RunningNode node = startNode(start, stateMachine, parts);
+        var group = new LocalGroup<>(start.group(), new LocalNode(node), stateMachine);
         return new NodeHandle<>(start.group(), node, group, this);
     }
 
-    private LocalNode startNode(HostPorts.ReplicaStart start, NodeBuilder settings, ReplicaParts parts) {
-        CheckedConfiguration ofReplica = api().check(settings);
+    private RunningNode startNode(HostPorts.ReplicaStart start, @Nullable M stateMachine, ReplicaParts parts) {
+        CheckedConfiguration ofReplica = configuration
+                .nodes()
+                .replica(start, directory.replicas().pathOf(start.directory()), parts.link(), stateMachine);
         Storage files = directory.replicas().directory(start.directory(), ofReplica.directWrites());
         InitialState initial =
                 InitialState.from(() -> configuration.stateMachines().apply(start.group()), ofReplica.stateMachine());
         StartedLog started =
                 NodeStarter.startReplica(ofReplica, files, parts, placementNode::diskFreeBytes, threads, initial);
-        LocalNode node = new LocalNode(ofReplica, started, true);
+        RunningNode node = new RunningNode(ofReplica, started, true);
         node.logReader.useOrigin(() -> relay.log(start.group()).reader().origin());
         node.gateway.admitTransactionsIf(
                 () -> placement().hasExchange(), core.relay().exchange());

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
-import io.paxos.PaxosHost;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Measures the replicas and the volume of a running host. Thread-safe. */
 final class MeasuredCapacity<M extends StateMachine> implements CapacitySource {
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosHost");
 
     private final HostRuntime<M> host;
     private volatile long diskTotalBytes = -1;

@@ -5,7 +5,7 @@ import io.paxos.HostedGroup;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.facade.node.ListenerPair;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.HostCore;
 import io.paxos.internal.host.agent.HostedNode;
 import io.paxos.internal.node.apply.Fork;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param exported the application's view of the node; null for a witness or the placement
  */
 public record NodeHandle<M extends StateMachine>(
-        int number, LocalNode node, @Nullable HostedGroup<M> exported, HostRuntime<?> host) implements HostedNode {
+        int number, RunningNode node, @Nullable HostedGroup<M> exported, HostRuntime<?> host) implements HostedNode {
 
     NodeRuntime runtime() {
         return node.runtime();

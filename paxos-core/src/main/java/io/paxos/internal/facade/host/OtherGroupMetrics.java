@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.Metric;
-import io.paxos.NodeCounts;
 import io.paxos.NodeStatus;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.facade.node.NodeMetricSet;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.facade.node.ScopedMetric;
 import io.paxos.internal.node.driver.read.LogStatus;
 import java.util.Arrays;
@@ -36,9 +35,9 @@ final class OtherGroupMetrics {
 
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private record Reading(LocalNode node, NodeStatus status, NodeCounts counts) {
+    private record Reading(RunningNode node, DetailedStatus status, NodeCounts counts) {
         LogStatus log() {
-            return api().driverStatusOf(status).log();
+            return status.driverStatus().log();
         }
 
         double ofOldestHold(LongToDoubleFunction ofSlot) {
@@ -99,13 +98,13 @@ final class OtherGroupMetrics {
     private static final List<Rule> RULES =
             Stream.concat(COUNTERS.stream(), GAUGES.stream()).toList();
 
-    private final Supplier<List<LocalNode>> replicas;
+    private final Supplier<List<RunningNode>> replicas;
     private final LongSupplier clockNanos;
-    private final Map<LocalNode, double[]> lastCounters = new WeakHashMap<>();
+    private final Map<RunningNode, double[]> lastCounters = new WeakHashMap<>();
     private double[] values = new double[RULES.size()];
     private long dueNanos;
 
-    OtherGroupMetrics(Supplier<List<LocalNode>> replicas, LongSupplier clockNanos) {
+    OtherGroupMetrics(Supplier<List<RunningNode>> replicas, LongSupplier clockNanos) {
         this.replicas = replicas;
         this.clockNanos = clockNanos;
     }
@@ -135,7 +134,7 @@ final class OtherGroupMetrics {
         return values[index];
     }
 
-    private void add(LocalNode node, double[] merged) {
+    private void add(RunningNode node, double[] merged) {
         Reading reading = new Reading(node, node.status(), node.counts());
         double[] last = lastCounters.computeIfAbsent(node, key -> new double[COUNTERS.size()]);
         for (int i = 0; i < merged.length; i++) {

@@ -5,7 +5,7 @@ import static io.paxos.internal.base.Checks.checkState;
 
 import io.paxos.ReadLevel;
 import io.paxos.internal.facade.Timeouts;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.agent.PlacementMachine;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementCodec;
@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Stores an operator's command in the placement. Plans again if another plan came first. */
-public record PlanSubmitter(LocalNode node, PlacementMachine machine, Predicate<NodeId> isReachable) {
+public record PlanSubmitter(RunningNode node, PlacementMachine machine, Predicate<NodeId> isReachable) {
     private static final int ATTEMPTS_MAX = 20;
 
     /**

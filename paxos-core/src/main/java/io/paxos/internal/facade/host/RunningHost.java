@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.host;
 
-import static io.paxos.internal.base.Checks.checkArgument;
-import static io.paxos.internal.facade.ApiAccess.api;
-
-import io.paxos.ClusterLayout;
-import io.paxos.NodeEnd;
-import io.paxos.PaxosHost;
-import io.paxos.ReplicatedLog;
+import io.paxos.HostedGroup;
+import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
-import io.paxos.internal.facade.Timeouts;
+import io.paxos.internal.facade.RunningServer;
+import io.paxos.internal.facade.ServerProbes;
 import io.paxos.internal.facade.backup.HostRestores;
-import io.paxos.internal.facade.node.MachineKeys;
-import io.paxos.internal.facade.routed.HashSlotLog;
+import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.routed.LockResolution;
+import io.paxos.internal.facade.routed.TransactionListing;
+import io.paxos.internal.facade.routed.TransactionSurvey;
 import io.paxos.internal.host.HostCore;
 import io.paxos.internal.host.agent.DormantReplicas;
 import io.paxos.internal.host.placement.FailedReplicas;
@@ -21,8 +19,8 @@ import io.paxos.internal.host.placement.HostUsage;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.member.MembersView;
-import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
+import io.paxos.transport.RestartHazard;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -32,26 +30,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link PaxosHost}, whose methods state the contracts. Holds the parts that serve the application's calls
- * on top of the {@link HostRuntime}. Thread-safe.
+ * A started host, as the library itself uses it. Holds the parts that serve calls on top of the {@link HostRuntime}.
+ * Applications hold a {@code LocalHost} instead. Thread-safe.
  */
-public final class RunningHost<M extends StateMachine> {
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
-    private static final int READY_ELECTIONS_MAX = 10;
+public final class RunningHost<M extends StateMachine> implements RunningServer {
 
-    private record CachedLayout(@Nullable MembershipHistory members, ClusterLayout layout) {}
+    private record CachedLayout(@Nullable MembershipHistory members, PlacementLayout layout) {}
 
     public final HostRuntime<M> runtime;
     public final PlanSubmitter plans;
     public final HostHealth health;
     public final HostRestores restores;
     public final GroupSplits splits;
+    private final PaxosNode placementNode;
     private volatile @Nullable CachedLayout cachedLayout;
 
     /** Guarded by itself. */
@@ -62,6 +56,7 @@ public final class RunningHost<M extends StateMachine> {
 
     public RunningHost(HostRuntime<M> runtime) {
         this.runtime = runtime;
+        this.placementNode = new LocalNode(runtime.placementNode);
         this.plans = new PlanSubmitter(runtime.placementNode, runtime.machine, runtime::isReachable);
         this.health = new HostHealth(runtime, plans, this::layout);
         this.restores = new HostRestores(runtime, plans, this::layout);
@@ -87,11 +82,11 @@ public final class RunningHost<M extends StateMachine> {
         return runtime.group(number);
     }
 
-    /** Implements {@link PaxosHost#wakeGroup}. The lookup comes first, so that no close can begin after it. */
-    public CompletableFuture<Optional<NodeHandle<M>>> wakeGroup(int number) {
-        Optional<NodeHandle<M>> replica = group(number);
+    /** Like {@link #keepGroup}, but does not block, and lets the replica become dormant again once it is unused. */
+    public CompletableFuture<Optional<HostedGroup<M>>> wakeGroup(int number) {
+        Optional<NodeHandle<M>> replica = group(number); // This comes first, so that no close can begin after it.
         runtime.core.dormant().wake(number); // This caller does not repeat its request.
-        return afterStart(number, replica);
+        return afterStart(number, replica).thenApply(started -> started.map(NodeHandle::exported));
     }
 
     private CompletableFuture<Optional<NodeHandle<M>>> afterStart(int number, Optional<NodeHandle<M>> replica) {
@@ -101,7 +96,7 @@ public final class RunningHost<M extends StateMachine> {
                 : started.thenApplyAsync(any -> runtime.group(number), runtime.relay::runCallback);
     }
 
-    /** Implements {@link PaxosHost#snapshot}. A replica may close or wake between two listings, so there are three. */
+    /** Implements {@code PaxosHost.snapshot}. A replica may close or wake between two listings, so there are three. */
     public SortedMap<Integer, CompletableFuture<Long>> snapshot() {
         SortedMap<Integer, CompletableFuture<Long>> slots = new TreeMap<>();
         if (!runtime.configuration.agentSettings().isWitness()) {
@@ -151,36 +146,9 @@ public final class RunningHost<M extends StateMachine> {
                 .filter(NodeHandle::hasValidState);
     }
 
-    public ReplicatedLog forKeys(List<byte[]> keys) {
-        int hashSlot = MachineKeys.hashSlotOf(keys);
-        checkArgument(
-                hashSlot >= 0,
-                "the command has no keys; implement KeyedStateMachine, or name its group with forKey or log");
-        return forHashSlot(hashSlot);
-    }
-
-    public ReplicatedLog forHashSlot(int hashSlot) {
-        ClusterLayout layout = layout();
-        if (layout.hosts().isEmpty()) {
-            throw api().noLeader("this host does not know the groups yet; call awaitReady, or try again");
-        }
-        return new HashSlotLog(runtime.relay, hashSlot, ownerOf(hashSlot, layout), this::layout);
-    }
-
-    public int groupOf(byte[] key) {
-        return ownerOf(HashSlots.of(key), layout());
-    }
-
-    private static int ownerOf(int hashSlot, ClusterLayout layout) {
-        return layout.groupOfHashSlot(hashSlot)
-                .orElseThrow(
-                        () -> new IllegalStateException("no group owns keys yet; call awaitReady, and check groups(n)"))
-                .number();
-    }
-
     // ---- the layout ----
 
-    public ClusterLayout layout() {
+    public PlacementLayout layout() {
         MembersView view = runtime.placementNode.runtime().status().cluster().members();
         MembershipHistory members = view == null ? null : view.history();
         Placement placement = runtime.placement();
@@ -188,7 +156,8 @@ public final class RunningHost<M extends StateMachine> {
         if (cached == null
                 || cached.layout.revision() != placement.revision()
                 || !Objects.equals(cached.members, members)) {
-            cached = new CachedLayout(members, api().layout(placement, members, cached == null ? null : cached.layout));
+            cached = new CachedLayout(
+                    members, new PlacementLayout(placement, members, cached == null ? null : cached.layout));
             cachedLayout = cached;
         }
         return cached.layout;
@@ -218,61 +187,75 @@ public final class RunningHost<M extends StateMachine> {
         }
     }
 
-    public CompletableFuture<Void> deleteGroup(int group, Duration timeout) {
-        return plans.change(planner -> planner.deleteGroup(group), timeout).thenAccept(isDeleted -> {
-            if (isDeleted && runtime.placement().hasExchange()) {
-                LOG.warn(
-                        "{}: group {} is deleted with its outbox and its open transactions, which other"
-                                + " groups now abort",
-                        node(),
-                        group);
-            }
-        });
+    // ---- for operators ----
+
+    /**
+     * Like {@link io.paxos.PaxosHost#splitGroup(int, int, Duration)}, but only stores the goal. See
+     * {@link PlacementLayout#splits}.
+     */
+    public CompletableFuture<Void> beginSplit(int group, int firstHashSlotOfChild, Duration timeout) {
+        return splits.order(group, firstHashSlotOfChild, timeout);
     }
 
-    public boolean awaitSettled(Duration timeout) throws InterruptedException {
-        return await(() -> layout().pendingWork().isEmpty(), timeout);
+    /**
+     * Like {@link io.paxos.PaxosHost#splitUntil}, but only stores the goal. See
+     * {@link PlacementLayout#splitsInProgress}.
+     */
+    public CompletableFuture<Void> beginSplits(int groups, Duration timeout) {
+        return splits.orderUntil(groups, timeout);
     }
 
-    private boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
-        runtime.placementNode.prepareToBlock(); // A group's state machine may wait, because the condition may hold.
-        return runtime.thread.await(condition, Timeouts.millisOf(timeout));
+    /**
+     * Describes what a restore can break in other groups. Returns empty while this cluster has used no transaction and
+     * no message. A source that has used them carries the same risk.
+     */
+    public Optional<String> restoreRisk() {
+        return restores.isExchangeInUse() ? Optional.of(HostRestores.RISK) : Optional.empty();
     }
 
-    // ---- start and end ----
-
-    public void awaitReady(Duration timeout) {
-        try {
-            if (await(() -> runtime.end() == null && runtime.readiness.isReady(), timeout)) {
-                long electionsMillis = READY_ELECTIONS_MAX
-                        * runtime.configuration.agentSettings().electionTimeoutMillis();
-                var unused = runtime.thread.await(
-                        runtime.readiness::servesAllCommands, Math.min(electionsMillis, timeout.toMillis()));
-                return;
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-        NodeEnd end = runtime.end();
-        if (end != null) {
-            throw end.failed()
-                    ? api().failed(end.reason(), end.cause().orElse(null), false)
-                    : api().closed(end.reason());
-        }
-        throw api().noLeader("not ready within " + timeout + ": " + health.judge());
+    /**
+     * Lists the old locks, the open transactions and the outboxes of the whole cluster. This wakes the groups, except
+     * most of this host's dormant ones. The future fails if the placement has no quorum.
+     *
+     * @param timeout bounds the wait for each answer. The result names the groups that have not answered
+     */
+    public CompletableFuture<TransactionListing> listTransactions(Duration timeout) {
+        return new TransactionSurvey(runtime.relay, timeout).run();
     }
 
-    public void close() {
-        if (!runtime.thread.isThreadOfHost()) {
-            runtime.leaderTasks.stopAndAwait(runtime::groups); // Their stop actions can still use the whole host.
-        }
-        runtime.thread.requestStop();
-        try {
-            if (!runtime.thread.isThreadOfHost()) {
-                runtime.thread.awaitEnd();
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+    /**
+     * Aborts one group's parts of all transactions of a coordinator, and removes their locks. <b>This can break
+     * atomicity</b>, because other groups may apply their parts. Use it for the locks that a restore has left. If
+     * there is no such lock, it lets a held outbox send, whose messages can then overtake those of the group's parent.
+     *
+     * @param timeout bounds each wait
+     * @return the number of removed locks
+     * @throws IllegalArgumentException if a number is out of range, or both are equal
+     */
+    public CompletableFuture<Integer> resolveTransactions(int group, int coordinator, Duration timeout) {
+        return new LockResolution(runtime.relay, group, coordinator, timeout).run();
+    }
+
+    @Override
+    public Set<RestartHazard> restartHazards() {
+        return runtime.placementNode.restartHazards();
+    }
+
+    /** Returns the node of group 0, for its status and the transport's counters. It accepts no commands of users. */
+    public PaxosNode placementNode() {
+        return placementNode;
+    }
+
+    /**
+     * Returns the groups whose replica is dormant, or has not finished its start after that. Adds the groups on other
+     * hosts that have been dormant since their founding.
+     */
+    public Set<Integer> dormantGroups() {
+        return runtime.core.dormantGroups();
+    }
+
+    @Override
+    public ServerProbes probes() {
+        return new HostProbes(runtime, this::layout);
     }
 }

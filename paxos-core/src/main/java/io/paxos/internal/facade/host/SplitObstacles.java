@@ -7,7 +7,7 @@ import io.paxos.KeyedStateMachine;
 import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
 import io.paxos.internal.facade.node.DirectoryProbes;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.placement.HostRecord;
 import io.paxos.internal.model.RevisedSplit;
 import io.paxos.internal.snapshot.StoreArchive;
@@ -54,7 +54,7 @@ final class SplitObstacles {
         if (obstacle != null) {
             return obstacle;
         }
-        LocalNode node = replica.node();
+        RunningNode node = replica.node();
         if (node.keys.admitsMisplacedKeys()
                 && node.read(ReadLevel.LOCAL, node.keys::holdsMisplacedKey)
                         .join()

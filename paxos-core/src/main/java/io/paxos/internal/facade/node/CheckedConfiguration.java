@@ -3,7 +3,6 @@ package io.paxos.internal.facade.node;
 
 import static io.paxos.internal.base.Checks.checkState;
 
-import io.paxos.NodeConfiguration;
 import io.paxos.NodeListener;
 import io.paxos.StateMachine;
 import io.paxos.internal.model.Batch;
@@ -30,7 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The values of a {@link NodeConfiguration}, including those that the API hides. */
+/** The values of a {@link CheckedConfiguration}, including those that the API hides. */
 public record CheckedConfiguration(
         NodeId node,
         NodeSettings settings,
@@ -54,6 +53,14 @@ public record CheckedConfiguration(
 
     public List<NodeId> voters() {
         return settings.plan().voters();
+    }
+
+    public List<NodeId> learners() {
+        return settings.plan().learners();
+    }
+
+    public Duration electionTimeoutMax() {
+        return Duration.ofMillis(settings.options().timing().electionTimeoutMaxMillis());
     }
 
     public boolean joinsAutomatically() {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
+import io.paxos.UnknownOutcomeException;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.failure.SkipRequest;
@@ -17,9 +16,9 @@ public final class CommandSkips {
 
     private CommandSkips() {}
 
-    /** Implements {@link io.paxos.PaxosNode#skipCommand}. */
+    /** Implements {@code PaxosNode.skipCommand}. */
     public static CompletableFuture<@Nullable Void> skip(
-            LocalNode node, Position position, String checksum, SkipRequest.Scope scope) {
+            RunningNode node, Position position, String checksum, SkipRequest.Scope scope) {
         Objects.requireNonNull(position, "position");
         if (!checksum.matches("[0-9a-fA-F]{8}")) {
             throw new IllegalArgumentException("checksum: expected the eight hexadecimal digits of the failed command");
@@ -41,11 +40,11 @@ public final class CommandSkips {
                 skipped.completeExceptionally(
                         new IllegalStateException("the command is not skipped: " + outcome.detail()));
             case UNKNOWN ->
-                skipped.completeExceptionally(api().unknownOutcome(
-                                "the command may be skipped or not: " + outcome.detail() + ". Repeat the request",
-                                SessionId.NONE,
-                                0,
-                                CommandOutcome.SEQUENCE_UNKNOWN));
+                skipped.completeExceptionally(new UnknownOutcomeException(
+                        "the command may be skipped or not: " + outcome.detail() + ". Repeat the request",
+                        SessionId.NONE,
+                        0,
+                        CommandOutcome.SEQUENCE_UNKNOWN));
         }
     }
 }

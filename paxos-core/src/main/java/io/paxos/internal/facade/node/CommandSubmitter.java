@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.CommandToken;
+import io.paxos.CommandTooLargeException;
 import io.paxos.InvalidCommandException;
 import io.paxos.Outcome;
 import io.paxos.internal.facade.Timeouts;
@@ -55,7 +54,7 @@ public record CommandSubmitter(
         String oversize = validator.describeOversize(command);
         if (oversize != null) {
             runtime.instruments().commands().onRefused();
-            return CompletableFuture.failedFuture(api().tooLarge(oversize));
+            return CompletableFuture.failedFuture(new CommandTooLargeException(oversize));
         }
         byte[] copy = command.clone();
         CommandValidator.Verdict verdict = validator.checkContent(copy);

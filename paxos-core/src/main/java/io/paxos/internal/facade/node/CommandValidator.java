@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.InvalidCommandException;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.Causes;
@@ -46,7 +44,9 @@ public record CommandValidator(StateMachine machine, MachineKeys keys, NodeRunti
             if (objection == null || objection.isUndecided()) {
                 return null;
             }
-            return cause == null ? api().invalid(objection.reason()) : api().invalid(objection.reason(), cause);
+            return cause == null
+                    ? new InvalidCommandException(objection.reason())
+                    : new InvalidCommandException(objection.reason(), cause);
         }
     }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import io.paxos.HostBuilder;
-import io.paxos.NodeBuilder;
 import io.paxos.internal.node.runtime.WallClock;
 import io.paxos.internal.node.time.CommitClock;
 import io.paxos.internal.node.time.TimeSettings;
@@ -12,7 +10,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The settings for commit time that {@link NodeBuilder} and {@link HostBuilder} share. */
+/** The settings for commit time that {@code NodeBuilder} and {@code HostBuilder} share. */
 public final class CommitTimeOptions {
 
     private boolean isWanted;

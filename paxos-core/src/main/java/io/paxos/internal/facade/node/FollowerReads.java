@@ -3,7 +3,6 @@ package io.paxos.internal.facade.node;
 
 import io.paxos.LogPage;
 import io.paxos.LogReader;
-import io.paxos.PaxosNode;
 import io.paxos.internal.node.runtime.request.RetryTimer;
 import io.paxos.model.Position;
 import java.util.ArrayDeque;
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * mutable and a subscriber may block. Each subscriber has one read, which bounds the queues.
  */
 public final class FollowerReads {
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosNode");
 
     public static final int OPEN_MAX = 16;
 

@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import static io.paxos.internal.facade.ApiAccess.api;
 import static io.paxos.internal.protocol.PlanMismatch.JOIN_ADVICE;
 
-import io.paxos.JournalFinding;
 import io.paxos.NodeStatus;
-import io.paxos.SnapshotProgress;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.IgnoresAgreedRelease;
 import io.paxos.internal.base.health.Problem;
@@ -37,7 +34,7 @@ public final class HealthReasons {
     private HealthReasons() {}
 
     /** Returns the reasons that the status shows. */
-    public static List<Problem> of(NodeStatus status, String command) {
+    public static List<Problem> of(DetailedStatus status, String command) {
         return of(status, List.of(), StartMode.FOUND, command);
     }
 
@@ -47,9 +44,9 @@ public final class HealthReasons {
      * @param namesSilent see {@link MemberChecks#unreachableVoters}
      */
     static List<Problem> of(
-            NodeStatus status, CheckedConfiguration configuration, String command, boolean namesSilent) {
+            DetailedStatus status, CheckedConfiguration configuration, String command, boolean namesSilent) {
         MemberChecks checks = MemberChecks.of(configuration);
-        Membership membership = api().driverStatusOf(status).cluster().membership();
+        Membership membership = status.driverStatus().cluster().membership();
         List<String> unreachable = membership == null ? List.of() : checks.unreachableVoters(membership, namesSilent);
         StartMode mode = configuration.settings().startMode();
         List<Problem> reasons = of(status, unreachable, mode, command);
@@ -62,8 +59,8 @@ public final class HealthReasons {
     }
 
     /** Returns the reason that asks for a confirmation, if all members run a release above the agreed one. */
-    public static List<Problem> ofRelease(NodeStatus status, StateMachine machine) {
-        MembersView members = api().driverStatusOf(status).cluster().members();
+    public static List<Problem> ofRelease(DetailedStatus status, StateMachine machine) {
+        MembersView members = status.driverStatus().cluster().members();
         MemberReleases releases = members == null ? MemberReleases.NONE : members.releases();
         int release = releases.unconfirmed();
         boolean isHeld = release > releases.agreed().onDemandMax();
@@ -83,11 +80,11 @@ public final class HealthReasons {
      * @param unreachable sentences that name the voters that the transport cannot reach
      * @param command the operator command that the advice names: {@code member} or {@code host}
      */
-    private static List<Problem> of(NodeStatus status, List<String> unreachable, StartMode mode, String command) {
-        DriverStatus driver = api().driverStatusOf(status);
+    private static List<Problem> of(DetailedStatus status, List<String> unreachable, StartMode mode, String command) {
+        DriverStatus driver = status.driverStatus();
         List<Problem> reasons = new ArrayList<>(
-                ProblemCode.STALLED.problems(api().reportsOf(status).stalls().reasons()));
-        if (api().reportsOf(status).service() == ServiceState.CALLBACKS_BLOCKED) {
+                ProblemCode.STALLED.problems(status.reports().stalls().reasons()));
+        if (status.reports().service() == ServiceState.CALLBACKS_BLOCKED) {
             reasons.add(CALLBACKS_BLOCKED);
         }
         if (!driver.ready() && status.mayVote()) {
@@ -131,8 +128,8 @@ public final class HealthReasons {
 
     /** Names the other voters with which this voter could not form a quorum if the leader failed. */
     private static List<Problem> describeMissingVotes(
-            NodeStatus status, MembersView members, List<String> unreachable, List<NodeId> wiped, String command) {
-        if (!members.history().current().isVoter(api().driverStatusOf(status).self())) {
+            DetailedStatus status, MembersView members, List<String> unreachable, List<NodeId> wiped, String command) {
+        if (!members.history().current().isVoter(status.driverStatus().self())) {
             return List.of();
         }
         List<Problem> reasons = new ArrayList<>(ProblemCode.UNREACHABLE.problems(unreachable));
@@ -143,7 +140,7 @@ public final class HealthReasons {
         return reasons;
     }
 
-    private static String describeDamage(NodeStatus status) {
+    private static String describeDamage(DetailedStatus status) {
         List<JournalFinding> unrepaired = status.journalDamage().stream()
                 .filter(each -> !each.unknown().isEmpty())
                 .toList();
@@ -177,8 +174,8 @@ public final class HealthReasons {
     }
 
     private static Problem describeNotReady(
-            NodeStatus status, List<String> unreachable, StartMode mode, String command) {
-        DriverStatus driver = api().driverStatusOf(status);
+            DetailedStatus status, List<String> unreachable, StartMode mode, String command) {
+        DriverStatus driver = status.driverStatus();
         Problem cause = describeAdmission(status, mode, command);
         if (cause == null) {
             cause = describeLostSlot(status);
@@ -216,7 +213,7 @@ public final class HealthReasons {
     }
 
     /** Returns why the node is not part of a cluster, or null. */
-    private static @Nullable Problem describeAdmission(NodeStatus status, StartMode mode, String command) {
+    private static @Nullable Problem describeAdmission(DetailedStatus status, StartMode mode, String command) {
         if (status.role() == NodeStatus.Role.REMOVED) {
             return ProblemCode.REMOVED.problem(
                     "this node was removed from the cluster: stop it and delete its directory");
@@ -225,8 +222,8 @@ public final class HealthReasons {
         return text == null ? null : ProblemCode.NOT_JOINED.problem(text);
     }
 
-    private static @Nullable String describeJoin(NodeStatus status, StartMode mode, String command) {
-        ClusterView cluster = api().driverStatusOf(status).cluster();
+    private static @Nullable String describeJoin(DetailedStatus status, StartMode mode, String command) {
+        ClusterView cluster = status.driverStatus().cluster();
         if (!cluster.rivals().isEmpty()) {
             return cluster.rivalReason(command);
         }
@@ -265,7 +262,7 @@ public final class HealthReasons {
         return null;
     }
 
-    private static @Nullable Problem describeLostSlot(NodeStatus status) {
+    private static @Nullable Problem describeLostSlot(DetailedStatus status) {
         long slot = status.heldUpAt().orElse(Long.MAX_VALUE);
         if (slot > status.knownChosen() && slot < Long.MAX_VALUE) {
             return ProblemCode.LOG_DAMAGED.problem(
@@ -278,7 +275,7 @@ public final class HealthReasons {
         return null;
     }
 
-    private static String describeMissingState(NodeStatus status) {
+    private static String describeMissingState(DetailedStatus status) {
         String gap = status.applied() < status.floor()
                 ? "the local log begins after slot " + status.floor()
                 : "the other members have trimmed their logs";
@@ -289,7 +286,7 @@ public final class HealthReasons {
                                 + " disk, a node in memory needs a store too");
     }
 
-    private static String describeLag(NodeStatus status) {
+    private static String describeLag(DetailedStatus status) {
         long chosen = status.knownChosen() + status.lagSlots();
         return status.applied() < chosen
                 ? "the state machine is behind: " + status.applied() + " of " + chosen + " slots are applied"

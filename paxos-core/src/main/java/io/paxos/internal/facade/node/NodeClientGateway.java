@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import io.paxos.ClientGateway;
-import io.paxos.EndpointStatus;
-import io.paxos.HostGateway;
 import io.paxos.InvalidCommandException;
 import io.paxos.LogReader;
-import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
-import io.paxos.ReadReceiver;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.admission.CommandRules;
 import io.paxos.internal.base.admission.Objection;
+import io.paxos.internal.facade.EndpointStatus;
+import io.paxos.internal.facade.ReadReceiver;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.group.exchange.Exchange;
 import io.paxos.internal.group.exchange.ExchangeCommand.Submission;
 import io.paxos.internal.group.exchange.ExchangeTables;
@@ -43,8 +41,8 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link PaxosNode#clients()}. Checks the requests of remote clients and passes them to the runtime. */
-public final class NodeClientGateway implements ClientGateway {
+/** Implements {@code PaxosNode.clients}. Checks the requests of remote clients and passes them to the runtime. */
+public final class NodeClientGateway implements SessionGateway {
 
     /**
      * The boot number (count of starts) of every client. A client that restarts uses a new session instead of a higher
@@ -52,7 +50,7 @@ public final class NodeClientGateway implements ClientGateway {
      */
     private static final long CLIENT_BOOT = 1;
 
-    private final LocalNode node;
+    private final RunningNode node;
     private final CheckedConfiguration configuration;
     private final ClientSessions sessions;
     private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
@@ -62,14 +60,18 @@ public final class NodeClientGateway implements ClientGateway {
     /** Null unless a host runs this node. */
     private volatile @Nullable HostTransactions hostTransactions;
 
-    /** @param areEnabled reads {@link HostGateway#hasTransactions} */
+    /** @param areEnabled reads {@link GroupGateways#hasTransactions} */
     private record HostTransactions(BooleanSupplier areEnabled, RelayedExchange exchange) {}
 
-    NodeClientGateway(LocalNode node) {
+    NodeClientGateway(RunningNode node) {
         this.node = node;
         this.configuration = node.configuration();
         this.sessions = node.runtime().clients();
         this.exchange = node.rules().exchange();
+    }
+
+    public RunningNode owner() {
+        return node;
     }
 
     public void admitTransactionsIf(BooleanSupplier condition, RelayedExchange ofHost) {

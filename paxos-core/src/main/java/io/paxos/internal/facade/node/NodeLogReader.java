@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.HoldResult;
 import io.paxos.LogFollowers;
 import io.paxos.LogOrigin;
@@ -10,8 +8,9 @@ import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
 import io.paxos.MemberStatus;
+import io.paxos.OverloadedException;
 import io.paxos.PaxosException;
-import io.paxos.PaxosNode;
+import io.paxos.ReadTimedOutException;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.facade.PageReads;
@@ -55,10 +54,10 @@ public final class NodeLogReader implements LogReader {
     /** Bounds the memory of the pages that wait for the completion executor. */
     public static final int READS_MAX = 256;
 
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosNode");
     private static final long STATUS_POLL_MILLIS = 10;
 
-    private final LocalNode node;
+    private final RunningNode node;
     private final NodeRuntime runtime;
     private final Semaphore capacity = new Semaphore(READS_MAX);
     private final LogFollowers followers;
@@ -71,7 +70,7 @@ public final class NodeLogReader implements LogReader {
     /** Only the placement knows the origin, so a host supplies it for its replicas. */
     private volatile Supplier<CompletableFuture<Optional<LogOrigin>>> origin = LogReader.super::origin;
 
-    NodeLogReader(LocalNode node) {
+    NodeLogReader(RunningNode node) {
         this.node = node;
         this.runtime = node.runtime();
         this.completesInline =
@@ -97,8 +96,8 @@ public final class NodeLogReader implements LogReader {
     public CompletableFuture<LogPage> read(Position from, Duration wait) {
         PageReads.requireValid(from, wait);
         if (!capacity.tryAcquire()) {
-            return CompletableFuture.failedFuture(api().overloaded(node.configuration()
-                            .node() + " has " + READS_MAX + " open reads of its log; try again later"));
+            return CompletableFuture.failedFuture(new OverloadedException(
+                    node.configuration().node() + " has " + READS_MAX + " open reads of its log; try again later"));
         }
         return startRead(from, wait, true);
     }
@@ -247,7 +246,7 @@ public final class NodeLogReader implements LogReader {
             if (!hasWarnedOfEvents.getAndSet(true)) {
                 LOG.warn("{}: cannot read its events: {}", self, IoFailures.describe(failure));
             }
-            return api().readTimedOut("the events from " + from + " cannot be read on " + self
+            return new ReadTimedOutException("the events from " + from + " cannot be read on " + self
                     + "; read from another node: " + IoFailures.describe(failure));
         }
     }

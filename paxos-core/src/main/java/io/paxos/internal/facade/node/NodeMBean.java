@@ -2,8 +2,8 @@
 package io.paxos.internal.facade.node;
 
 import io.paxos.Metric;
-import io.paxos.NodeTimings;
-import io.paxos.TimerMetric;
+import io.paxos.internal.facade.NodeTimings;
+import io.paxos.internal.facade.TimerMetric;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import java.lang.management.ManagementFactory;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import static io.paxos.internal.facade.ApiAccess.api;
 import static io.paxos.internal.facade.node.ScopedMetric.bytes;
 import static io.paxos.internal.facade.node.ScopedMetric.counter;
 import static io.paxos.internal.facade.node.ScopedMetric.flag;
@@ -11,10 +10,9 @@ import static io.paxos.internal.facade.node.ScopedMetric.seconds;
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.Metric;
-import io.paxos.NodeCounts;
-import io.paxos.NodeMetrics;
 import io.paxos.NodeStatus;
 import io.paxos.internal.base.health.MonitoredTask;
+import io.paxos.internal.facade.NodeCounts;
 import io.paxos.internal.facade.node.ScopedMetric.Scope;
 import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.driver.DropReason;
@@ -43,7 +41,7 @@ public final class NodeMetricSet {
     public static final String WITNESS_PROBLEM = "1 if a witness nears its limit, is full, or lacks log";
     public static final String HEALTH_REASONS = "Problems that the health names, also while the node is ready";
     public static final String CLOCK_PROBLEM = "1 if the clock is wrong, or commit time is stalled";
-    private final LocalNode node;
+    private final RunningNode node;
     private final RecentFigures recent;
     private final Supplier<NodeCounts> countsOfRecent;
 
@@ -54,13 +52,13 @@ public final class NodeMetricSet {
 
     private volatile @Nullable Listing listing;
 
-    public NodeMetricSet(LocalNode node) {
+    public NodeMetricSet(RunningNode node) {
         this(node, new RecentFigures(node::counts), node::counts);
         node.runtime().instruments().commands().setListener(recent);
     }
 
     /** @param recent the figures of the node's host, which the caller feeds */
-    public NodeMetricSet(LocalNode node, RecentFigures recent, Supplier<NodeCounts> countsOfRecent) {
+    public NodeMetricSet(RunningNode node, RecentFigures recent, Supplier<NodeCounts> countsOfRecent) {
         this.node = node;
         this.recent = recent;
         this.countsOfRecent = countsOfRecent;
@@ -180,7 +178,7 @@ public final class NodeMetricSet {
                 flag(
                         "paxos.state.differs",
                         "1 if the latest comparison found other bytes, results or digests on another member",
-                        () -> api().driverStatusOf(status()).stateDifference() != null),
+                        () -> status().driverStatus().stateDifference() != null),
                 counter(
                         "paxos.divergences",
                         "Comparisons in which the node differed from a majority of the voters",
@@ -337,16 +335,16 @@ public final class NodeMetricSet {
     }
 
     private double joinDelayMillis() {
-        SlowJoin join = api().driverStatusOf(status()).cluster().slowJoin();
+        SlowJoin join = status().driverStatus().cluster().slowJoin();
         return join == null ? 0 : join.delayMillis();
     }
 
     private boolean isLeader() {
-        NodeStatus status = status();
+        DetailedStatus status = status();
         return status.leader().equals(Optional.of(status.node()));
     }
 
-    public static double unknownSlotCount(NodeStatus status) {
+    public static double unknownSlotCount(DetailedStatus status) {
         return status.unknownSlots().stream()
                 .mapToDouble(range -> range.last() - range.first() + 1)
                 .sum();
@@ -359,7 +357,7 @@ public final class NodeMetricSet {
                 .orElse(Double.NaN);
     }
 
-    private NodeStatus status() {
+    private DetailedStatus status() {
         return node.status();
     }
 

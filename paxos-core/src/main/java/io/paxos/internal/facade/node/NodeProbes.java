@@ -15,13 +15,13 @@ import java.util.concurrent.CompletableFuture;
 
 /** The probes of a node with one log. */
 public final class NodeProbes implements ServerProbes {
-    private final LocalNode node;
+    private final RunningNode node;
 
-    public NodeProbes(LocalNode node) {
+    public NodeProbes(RunningNode node) {
         this.node = node;
     }
 
-    public static boolean lacksVote(LocalNode replica) {
+    public static boolean lacksVote(RunningNode replica) {
         return replica.status().role() == NodeStatus.Role.FOLLOWER_WITHOUT_VOTE;
     }
 

@@ -5,7 +5,6 @@ import static io.paxos.internal.protocol.PlanMismatch.JOIN_ADVICE;
 
 import io.paxos.DiskStateMachine;
 import io.paxos.NodeStartException;
-import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.SettingsAtFault;
 import io.paxos.internal.base.admission.AgreedReleaseException;
@@ -151,7 +150,7 @@ public final class NodeStarter {
             try {
                 StoreVolume.record(configuration.directory());
             } catch (IOException failed) {
-                LoggerFactory.getLogger(PaxosNode.class)
+                LoggerFactory.getLogger("io.paxos.PaxosNode")
                         .warn("{}: cannot record the store's volume: {}", configuration.node(), messageOf(failed));
             }
         }
@@ -173,7 +172,7 @@ public final class NodeStarter {
             return;
         }
         for (String mistake : checks.mistakes(founding == null ? null : founding.membership())) {
-            LoggerFactory.getLogger(PaxosNode.class).warn("{}: {}", configuration.node(), mistake);
+            LoggerFactory.getLogger("io.paxos.PaxosNode").warn("{}: {}", configuration.node(), mistake);
         }
     }
 
@@ -235,7 +234,7 @@ public final class NodeStarter {
         try {
             journal.close();
         } catch (IOException closeFailure) {
-            LoggerFactory.getLogger(PaxosNode.class).warn("the journal cannot be closed", closeFailure);
+            LoggerFactory.getLogger("io.paxos.PaxosNode").warn("the journal cannot be closed", closeFailure);
         }
     }
 
@@ -262,7 +261,7 @@ public final class NodeStarter {
             Journal journal =
                     opener.open(new NodeStart(storage, configuration.cluster(), configuration.node()), hasStore);
             for (JournalDamage each : journal.damage()) {
-                LoggerFactory.getLogger(PaxosNode.class).warn("damage in {}: {}", directory, each);
+                LoggerFactory.getLogger("io.paxos.PaxosNode").warn("damage in {}: {}", directory, each);
             }
             return journal;
         } catch (IOException failed) {
@@ -307,7 +306,7 @@ public final class NodeStarter {
                     new NodeStartException("directory " + configuration.directory() + " holds no log of a node. If it"
                             + " ran before, mount its disk. With autoJoin(true) on all members, an empty node founds a"
                             + " cluster or joins one by itself. Otherwise, only if the cluster is new,"
-                            + " call formatIfEmpty(true) on the builder, or PaxosNode.format once. "
+                            + " call formatIfEmpty(true) on the builder. "
                             + JOIN_ADVICE
                             + ". Do the same if its disk is lost"),
                     "autoJoin",
@@ -331,7 +330,7 @@ public final class NodeStarter {
         return configuration.rejoin() ? NodeStart.Intent.REJOIN : NodeStart.Intent.JOIN;
     }
 
-    /** Implements {@link PaxosNode#format}. */
+    /** Implements {@code PaxosNode.format}. */
     public static void format(Path directory, ClusterId cluster, NodeId node) {
         FileStorage storage = new FileStorage(directory);
         try {
@@ -362,7 +361,7 @@ public final class NodeStarter {
     }
 
     private static void logFormatted(Storage storage, ClusterId cluster, NodeId node) {
-        LoggerFactory.getLogger(PaxosNode.class).info("{}: formatted {} for cluster {}", node, storage, cluster);
+        LoggerFactory.getLogger("io.paxos.PaxosNode").info("{}: formatted {} for cluster {}", node, storage, cluster);
     }
 
     private static Incarnation freshIncarnation() {

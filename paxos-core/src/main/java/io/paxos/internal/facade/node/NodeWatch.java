@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
+import io.paxos.NodeClosedException;
 import io.paxos.NodeFailedException;
+import io.paxos.OverloadedException;
 import io.paxos.PaxosException;
 import io.paxos.ReadResult;
 import io.paxos.Watch;
@@ -64,7 +64,7 @@ public final class NodeWatch extends WatchDelivery<ReadResult<byte[]>> implement
             return this;
         }
         if (!capacity.tryAcquire()) {
-            end(api().overloaded("this node has its maximum of " + WATCHES_MAX + " watches"));
+            end(new OverloadedException("this node has its maximum of " + WATCHES_MAX + " watches"));
             return this;
         }
         knowsLeader = !runtime.status().replica().leader().isNone();
@@ -80,7 +80,7 @@ public final class NodeWatch extends WatchDelivery<ReadResult<byte[]>> implement
 
     @Override
     protected RuntimeException overloadOf(String reason) {
-        return api().overloaded(reason);
+        return new OverloadedException(reason);
     }
 
     @Override
@@ -101,7 +101,7 @@ public final class NodeWatch extends WatchDelivery<ReadResult<byte[]>> implement
     public void onStatus(DriverStatus status) {
         knowsLeader = !status.replica().leader().isNone();
         if (status.replica().role() == ReplicaStatus.Role.REMOVED) {
-            endInCallback(api().closed("this node was removed from the cluster", true));
+            endInCallback(new NodeClosedException("this node was removed from the cluster", true));
             return;
         }
         synchronized (this) {

@@ -1,15 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
+import io.paxos.CommandTooLargeException;
+import io.paxos.InvalidCommandException;
 import io.paxos.KeyMovedException;
+import io.paxos.NoLeaderException;
+import io.paxos.NodeClosedException;
 import io.paxos.NodeFailedException;
 import io.paxos.NodeHealth;
 import io.paxos.Outcome;
 import io.paxos.Outcome.Reason;
+import io.paxos.OverloadedException;
 import io.paxos.PaxosException;
 import io.paxos.ReadAtTimeException;
+import io.paxos.ReadTimedOutException;
+import io.paxos.ResultGoneException;
+import io.paxos.UnknownOutcomeException;
 import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.client.CommandOutcome;
@@ -44,25 +50,25 @@ public record OutcomeMapper(Supplier<NodeHealth> health) {
                 return new KeyMovedException(refused.detail(), move.range().isChanging());
             }
             return switch (refused.reason()) {
-                case NO_LEADER -> api().noLeader(detailOf(refused));
-                case OVERLOADED -> api().overloaded(detailOf(refused));
-                case CLOSED -> api().closed(detailOf(refused));
-                case INVALID -> api().invalid(detailOf(refused));
+                case NO_LEADER -> new NoLeaderException(detailOf(refused));
+                case OVERLOADED -> new OverloadedException(detailOf(refused));
+                case CLOSED -> new NodeClosedException(detailOf(refused));
+                case INVALID -> new InvalidCommandException(detailOf(refused));
                 case TOO_LARGE, SESSION_EXPIRED, LOST ->
                     throw new IllegalStateException("a node's session cannot refuse a submission with " + refused);
             };
         }
         if (outcome instanceof CommandOutcome.ResultGone gone) {
-            return gone.earlyEnd() == null ? api().resultGone() : exceptionOf(gone.earlyEnd());
+            return gone.earlyEnd() == null ? new ResultGoneException() : exceptionOf(gone.earlyEnd());
         }
         if (outcome instanceof CommandOutcome.Unknown unknown) {
             String message = "the command was sent as " + unknown.session() + ", boot " + unknown.boot() + ", sequence "
                     + unknown.sequence() + ", and " + unknown.detail();
-            return api().unknownOutcome(
-                            unknown.isNodeTimeout() ? withHealth(message) : message,
-                            unknown.session(),
-                            unknown.boot(),
-                            unknown.sequence());
+            return new UnknownOutcomeException(
+                    unknown.isNodeTimeout() ? withHealth(message) : message,
+                    unknown.session(),
+                    unknown.boot(),
+                    unknown.sequence());
         }
         if (outcome instanceof CommandOutcome.Failed failed) {
             return failureOf(failed, accepted);
@@ -94,8 +100,8 @@ public record OutcomeMapper(Supplier<NodeHealth> health) {
 
     private static PaxosException exceptionOf(CommandOutcome.EarlyEnd end) {
         return end.isUndone()
-                ? api().tooLarge(end.detail())
-                : api().unknownOutcome(end.detail(), SessionId.NONE, 0, CommandOutcome.SEQUENCE_UNKNOWN);
+                ? new CommandTooLargeException(end.detail())
+                : new UnknownOutcomeException(end.detail(), SessionId.NONE, 0, CommandOutcome.SEQUENCE_UNKNOWN);
     }
 
     private String detailOf(CommandOutcome.Refused refused) {
@@ -120,21 +126,21 @@ public record OutcomeMapper(Supplier<NodeHealth> health) {
     public static PaxosException stopExceptionOf(CommandOutcome stopOutcome) {
         return stopOutcome instanceof CommandOutcome.Failed failed
                 ? failureOf(failed, false)
-                : api().closed("the node was closed");
+                : new NodeClosedException("the node was closed");
     }
 
     private static NodeFailedException failureOf(CommandOutcome.Failed failed, boolean accepted) {
-        return api().failed("the node stopped permanently: " + failed.reason(), failed.cause(), accepted);
+        return new NodeFailedException("the node stopped permanently: " + failed.reason(), failed.cause(), accepted);
     }
 
     PaxosException exceptionOf(ReadFailure failure) {
         String detail = detailOf(failure);
         return switch (failure.kind()) {
-            case NO_LEADER -> api().noLeader(detail);
-            case TIMED_OUT -> api().readTimedOut(detail);
-            case OVERLOADED -> api().overloaded(detail);
-            case CLOSED -> api().closed(detail);
-            case FAILED -> api().failed(detail, failure.cause(), false);
+            case NO_LEADER -> new NoLeaderException(detail);
+            case TIMED_OUT -> new ReadTimedOutException(detail);
+            case OVERLOADED -> new OverloadedException(detail);
+            case CLOSED -> new NodeClosedException(detail);
+            case FAILED -> new NodeFailedException(detail, failure.cause(), false);
             case TIME_PASSED, LOCKED_AT_TIME, NO_COMMIT_TIME ->
                 new ReadAtTimeException(LocalRead.refusalOf(failure), detail);
         };

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.NodeHealth;
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.ProblemCode;
+import io.paxos.internal.facade.HealthReport;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -38,7 +37,7 @@ public final class ProblemMetrics {
 
     private synchronized double count(ProblemCode code) {
         if (uptimeNanos.getAsLong() >= dueNanos) {
-            problems = api().problemsOf(health.get());
+            problems = HealthReport.of(health.get()).problems();
             dueNanos = uptimeNanos.getAsLong() + REUSE_NANOS;
         }
         return (double) problems.stream().filter(each -> each.code() == code).count();

@@ -2,8 +2,8 @@
 package io.paxos.internal.facade.node;
 
 import io.paxos.KeyMovedException;
-import io.paxos.ReadReceiver;
 import io.paxos.ReadRefusal;
+import io.paxos.internal.facade.ReadReceiver;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.ReadTask;
 import java.util.List;

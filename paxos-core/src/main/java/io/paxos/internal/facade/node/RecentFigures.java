@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import io.paxos.NodeCounts;
+import io.paxos.internal.facade.NodeCounts;
 import io.paxos.internal.node.figures.FigureValues;
 import io.paxos.internal.node.figures.FigureWindows;
 import io.paxos.internal.node.runtime.report.CommandMeter;

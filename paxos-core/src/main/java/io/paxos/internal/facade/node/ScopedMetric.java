@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.Metric;
 import io.paxos.internal.facade.MetricSource;
 import java.util.Collections;
@@ -27,7 +25,7 @@ public record ScopedMetric(Metric metric, Scope scope, DoubleSupplier value) {
     private static ScopedMetric of(
             String name, boolean isCounter, String unit, String description, DoubleSupplier value) {
         var source = new MetricSource(name, isCounter, unit, Map.of(), description, value);
-        return new ScopedMetric(api().metric(source), Scope.REPLICA, value);
+        return new ScopedMetric(source, Scope.REPLICA, value);
     }
 
     public static ScopedMetric gauge(String name, String description, DoubleSupplier value) {
@@ -71,6 +69,6 @@ public record ScopedMetric(Metric metric, Scope scope, DoubleSupplier value) {
     private ScopedMetric with(Map<String, String> tags, DoubleSupplier newValue) {
         var next = new MetricSource(
                 metric.name(), metric.isCounter(), metric.unit(), tags, metric.description(), newValue);
-        return new ScopedMetric(api().metric(next), scope, newValue);
+        return new ScopedMetric(next, scope, newValue);
     }
 }

@@ -7,7 +7,6 @@ import io.paxos.DiskStateMachine;
 import io.paxos.HistoricStateMachine;
 import io.paxos.KeyedStateMachine;
 import io.paxos.NodeStartException;
-import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.TransactionalStateMachine;
@@ -43,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /** Adapts the application's {@link StateMachine} to the driver. */
 public sealed class StateMachineAdapter implements Application permits DiskMachineAdapter {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosNode.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosNode");
 
     private final StateMachine machine;
     private volatile TaskHealth tasks = new TaskHealth(() -> 0); // Until reportTo, no node reads it.

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
-import io.paxos.NodeStatus;
 import io.paxos.internal.facade.NodeReports;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.runtime.NodeRuntime;
@@ -15,14 +12,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles the {@link NodeStatus} from the core's last report, the journal and the transport. Applications ask for the
- * role or the leader before each command, so calls within one millisecond share the result. Thread-safe.
+ * Assembles the {@link DetailedStatus} from the core's last report, the journal and the transport. Applications ask for
+ * the role or the leader before each command, so calls within one millisecond share the result. Thread-safe.
  */
 final class StatusSource {
 
     private static final long REUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private record Assembled(NodeStatus status, DriverStatus report, long uptimeNanos) {}
+    private record Assembled(DetailedStatus status, DriverStatus report, long uptimeNanos) {}
 
     private final NodeRuntime runtime;
     private final Transport transport;
@@ -35,7 +32,7 @@ final class StatusSource {
 
     /** Returns the status. After a new report of the core or a stop of the node, it is assembled again. */
     @SuppressWarnings("ReferenceEquality") // each report is a new object
-    NodeStatus get() {
+    DetailedStatus get() {
         DriverStatus report = runtime.status();
         if (runtime.stopOutcome() != null) {
             return assemble(report, false);
@@ -45,15 +42,15 @@ final class StatusSource {
         if (previous != null && previous.report == report && nowNanos - previous.uptimeNanos < REUSE_NANOS_MAX) {
             return previous.status;
         }
-        NodeStatus status = assemble(report, true);
+        DetailedStatus status = assemble(report, true);
         latest = new Assembled(status, report, nowNanos);
         return status;
     }
 
-    private NodeStatus assemble(DriverStatus report, boolean live) {
+    private DetailedStatus assemble(DriverStatus report, boolean live) {
         NodeInstruments instruments = runtime.instruments();
         StallReport stalls = live ? instruments.stallReport() : StallReport.NONE;
-        return api().status(new NodeReports(
+        return new DetailedStatus(new NodeReports(
                 report,
                 runtime.serviceState(report, stalls),
                 runtime.damage(),

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import io.paxos.NodeCounts;
-import io.paxos.NodeTimings;
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.NodeTimings;
 import io.paxos.internal.node.runtime.report.TimingObservers;
 import java.util.function.Supplier;
 

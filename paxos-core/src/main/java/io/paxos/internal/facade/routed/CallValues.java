@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.routed;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.KeyMovedException;
 import io.paxos.LogPage;
 import io.paxos.LogTrimmedException;
@@ -10,6 +8,7 @@ import io.paxos.PaxosException;
 import io.paxos.ReadAtTimeException;
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
+import io.paxos.ReadRefusedException;
 import io.paxos.ReadResult;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.facade.node.LocalRead;
@@ -87,7 +86,7 @@ public final class CallValues {
             case AT_TIME ->
                 new ReadAtTimeException(
                         reasons[(int) AllowedRange.require("code", reason, 0, reasons.length - 1)], text);
-            case REFUSED, DONE, TRIMMED -> api().readRefused(text);
+            case REFUSED, DONE, TRIMMED -> new ReadRefusedException(text);
         };
     }
 }

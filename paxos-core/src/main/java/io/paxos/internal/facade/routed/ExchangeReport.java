@@ -2,15 +2,14 @@
 package io.paxos.internal.facade.routed;
 
 import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.facade.routed.TransactionListing.ListedOutbox;
+import io.paxos.internal.facade.routed.TransactionListing.ListedTransaction;
 import io.paxos.internal.group.exchange.Exchange;
 import io.paxos.internal.group.exchange.ExchangeCommand;
 import io.paxos.internal.group.exchange.ExchangeStatus;
 import io.paxos.internal.group.exchange.TransactionId;
 import io.paxos.internal.host.relay.ReplicaCall;
 import io.paxos.model.Position;
-import io.paxos.transaction.TransactionListing;
-import io.paxos.transaction.TransactionListing.ListedOutbox;
-import io.paxos.transaction.TransactionListing.ListedTransaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -7,7 +7,6 @@ import io.paxos.GroupLayout;
 import io.paxos.KeyMovedException;
 import io.paxos.LogReader;
 import io.paxos.Outcome;
-import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.Watch;
@@ -23,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The log that owns one hash slot, whichever group that is. See {@link PaxosHost#forKey}. */
+/** The log that owns one hash slot, whichever group that is. See {@code PaxosHost.forKey}. */
 public final class HashSlotLog extends RoutedLog {
 
     private static final long RETRY_MILLIS = 20;

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.routed;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.CommandToken;
+import io.paxos.InvalidCommandException;
+import io.paxos.NoLeaderException;
+import io.paxos.NodeClosedException;
+import io.paxos.NodeFailedException;
 import io.paxos.OtherLogException;
+import io.paxos.OverloadedException;
 import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
+import io.paxos.ReadRefusedException;
+import io.paxos.ReadTimedOutException;
 import io.paxos.ReplicatedGroups;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.jvm.Futures;
@@ -113,7 +118,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
     public <T> CompletableFuture<T> listGroups(Function<Map<Integer, Integer>, T> answer) {
         return Futures.map(host.placementNode.read(ReadLevel.LINEARIZABLE, host::placement), read -> {
             if (read.value().settings() == null) {
-                throw api().noLeader("the cluster has not planned its groups yet");
+                throw new NoLeaderException("the cluster has not planned its groups yet");
             }
             Map<Integer, Integer> roots = new TreeMap<>();
             read.value().groups().values().stream()
@@ -311,7 +316,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
                                 timeoutMillis)
                         .thenAccept(refusal -> {
                             if (!refusal.isEmpty()) {
-                                throw api().invalid(refusal + ", for group " + group);
+                                throw new InvalidCommandException(refusal + ", for group " + group);
                             }
                         }))
                 .toArray(CompletableFuture<?>[]::new));
@@ -330,7 +335,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
     <T> CompletableFuture<T> call(Destination to, ReplicaCall<T> call, long timeoutMillis) {
         byte[] request = call.request();
         if (!reserve(to.limiter, allCalls, request.length)) {
-            return CompletableFuture.failedFuture(api().overloaded(overloadOf("reads", to.group)));
+            return CompletableFuture.failedFuture(new OverloadedException(overloadOf("reads", to.group)));
         }
         CompletableFuture<T> answer = new CompletableFuture<>();
         AtomicBoolean isOpen = new AtomicBoolean(true);
@@ -376,7 +381,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
     private <T> void complete(
             CompletableFuture<T> answer, ReplicaCall<T> call, Destination to, RelayCall.@Nullable Result result) {
         if (result == null) {
-            answer.completeExceptionally(api().overloaded(HeapBudget.RESULTS.describeRefusal()));
+            answer.completeExceptionally(new OverloadedException(HeapBudget.RESULTS.describeRefusal()));
         } else if (result instanceof RelayCall.Answered answered) {
             try {
                 answer.complete(call.decode(answered, CallValues::exceptionOf));
@@ -384,11 +389,11 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
                 answer.completeExceptionally(refusal);
             }
         } else if (result instanceof RelayCall.Unanswered unanswered) {
-            answer.completeExceptionally(api().readTimedOut(unanswered.reason()));
+            answer.completeExceptionally(new ReadTimedOutException(unanswered.reason()));
         } else if (result instanceof RelayCall.OtherLog other) {
             answer.completeExceptionally(new OtherLogException(to.founding, other.actual()));
         } else if (result instanceof RelayCall.NoGroup none) {
-            answer.completeExceptionally(api().readRefused(none.reason()));
+            answer.completeExceptionally(new ReadRefusedException(none.reason()));
         } else {
             answer.completeExceptionally(stopException());
         }
@@ -398,8 +403,8 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
     PaxosException stopException() {
         HostedNode.Failure failure = host.core.failure();
         return failure == null
-                ? api().closed("the host was closed")
-                : api().failed(failure.reason(), failure.cause(), false);
+                ? new NodeClosedException("the host was closed")
+                : new NodeFailedException(failure.reason(), failure.cause(), false);
     }
 
     // ---- the relay's thread ----

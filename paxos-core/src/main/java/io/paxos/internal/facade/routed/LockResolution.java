@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.routed;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
-import io.paxos.PaxosHost;
+import io.paxos.NoLeaderException;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.group.exchange.ExchangeCodec;
@@ -17,7 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Implements {@link PaxosHost#resolveTransactions}. */
+/** Implements {@code PaxosHost.resolveTransactions}. */
 public record LockResolution(HostRelay relay, int group, int coordinator, Duration timeout) {
 
     public CompletableFuture<Integer> run() {
@@ -62,7 +60,7 @@ public record LockResolution(HostRelay relay, int group, int coordinator, Durati
             if (outcome instanceof CommandOutcome.Applied applied) {
                 count.complete(FieldBuffer.wrap(applied.result()).getInt());
             } else if (outcome instanceof CommandOutcome.Refused refused) {
-                count.completeExceptionally(api().noLeader("no lock was removed: " + refused.detail()));
+                count.completeExceptionally(new NoLeaderException("no lock was removed: " + refused.detail()));
             } else {
                 count.completeExceptionally(relay.outcomes.exceptionOf(outcome, true));
             }

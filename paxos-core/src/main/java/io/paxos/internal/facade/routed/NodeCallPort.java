@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.routed;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.InvalidCommandException;
+import io.paxos.NoLeaderException;
+import io.paxos.NodeClosedException;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.Watch;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.facade.ReleaseConfirmation;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.relay.CallLevel;
 import io.paxos.internal.host.relay.CallResponse;
 import io.paxos.internal.host.relay.CallServer;
@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the relayed calls at one replica of this host. */
-record NodeCallPort(LocalNode node) implements CallServer.Port {
+record NodeCallPort(RunningNode node) implements CallServer.Port {
 
     @Override
     public long applyStalledMillis() {
@@ -133,13 +133,13 @@ record NodeCallPort(LocalNode node) implements CallServer.Port {
         });
         var unused = watch.ended()
                 .whenComplete((none, thrown) -> answer.completeExceptionally(
-                        thrown == null ? api().closed("its replica has stopped") : thrown));
+                        thrown == null ? new NodeClosedException("its replica has stopped") : thrown));
         Runnable cancelTimer = RetryTimer.schedule(waitMillis, RetryTimer.TIMER, () -> {
             ReadResult<byte[]> last = unchanged.get();
             if (last != null && watch.isConnected()) {
                 answer.complete(last);
             } else {
-                answer.completeExceptionally(api().noLeader("it knows no leader"));
+                answer.completeExceptionally(new NoLeaderException("it knows no leader"));
             }
         });
         var unusedToo = answer.whenComplete((result, thrown) -> {

@@ -2,7 +2,7 @@
 package io.paxos.internal.facade.routed;
 
 import io.paxos.internal.base.admission.Objection;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.group.exchange.Exchange;
 import io.paxos.internal.host.relay.AnswerLimit;
 import io.paxos.internal.host.relay.CallServer;
@@ -20,7 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Lets the relays of all hosts use one replica of this host. */
-public record NodeRelayTarget(LocalNode node, CheckExecutor checks, AnswerLimit answerLimit) implements RelayTarget {
+public record NodeRelayTarget(RunningNode node, CheckExecutor checks, AnswerLimit answerLimit) implements RelayTarget {
 
     private ClientSessions sessions() {
         return node.runtime().clients();

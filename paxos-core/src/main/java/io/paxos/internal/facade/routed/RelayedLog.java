@@ -1,20 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.routed;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.CommandToken;
 import io.paxos.LogReader;
+import io.paxos.NoLeaderException;
 import io.paxos.Outcome;
 import io.paxos.OverloadedException;
-import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.ReadTimedOutException;
 import io.paxos.Watch;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.facade.Timeouts;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.relay.QueryRun;
 import io.paxos.internal.host.relay.RelaySettings;
@@ -38,7 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One group as this host's application sees it, wherever its replicas run. See {@link PaxosHost#log}. */
+/** One group as this host's application sees it, wherever its replicas run. See {@code PaxosHost.log}. */
 public final class RelayedLog extends RoutedLog {
 
     /** Maximum number of open reads per group, so that a stalled group leaves space for the others. */
@@ -211,12 +209,12 @@ public final class RelayedLog extends RoutedLog {
     public void awaitReady(Duration timeout) {
         CallbackDispatcher.beforeBlocking();
         try {
-            var unused = LocalNode.await(call(FoundingId.NONE, NodeId.NONE, ReplicaCall.end(), timeout));
+            var unused = RunningNode.await(call(FoundingId.NONE, NodeId.NONE, ReplicaCall.end(), timeout));
         } catch (ReadTimedOutException | OverloadedException unanswered) {
-            throw api().noLeader("not ready within " + timeout + ": " + unanswered.getMessage());
+            throw new NoLeaderException("not ready within " + timeout + ": " + unanswered.getMessage());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw api().noLeader("interrupted before group " + group + " was ready");
+            throw new NoLeaderException("interrupted before group " + group + " was ready");
         }
     }
 

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.routed;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.LogReader;
 import io.paxos.NodeClosedException;
+import io.paxos.OverloadedException;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.Watch;
@@ -65,7 +64,7 @@ final class RelayedWatch extends WatchDelivery<ReadResult<byte[]>> implements Wa
             hasCapacity.set(true);
             call(null);
         } else {
-            end(api().overloaded("this host has its maximum of " + NodeWatch.WATCHES_MAX + " watches"));
+            end(new OverloadedException("this host has its maximum of " + NodeWatch.WATCHES_MAX + " watches"));
         }
         return this;
     }
@@ -105,7 +104,7 @@ final class RelayedWatch extends WatchDelivery<ReadResult<byte[]>> implements Wa
 
     @Override
     protected RuntimeException overloadOf(String reason) {
-        return api().overloaded(reason);
+        return new OverloadedException(reason);
     }
 
     @Override

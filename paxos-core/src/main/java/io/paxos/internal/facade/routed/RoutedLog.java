@@ -7,7 +7,7 @@ import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.ReplicatedLog;
 import io.paxos.internal.facade.PublicOutcomes;
-import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.client.CommandOutcome;
 import java.time.Duration;
@@ -112,7 +112,7 @@ public abstract class RoutedLog implements ReplicatedLog {
     @Override
     public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
         prepareToBlock();
-        return LocalNode.awaitOutcome(execute(command, timeout, true));
+        return RunningNode.awaitOutcome(execute(command, timeout, true));
     }
 
     @Override
@@ -124,6 +124,6 @@ public abstract class RoutedLog implements ReplicatedLog {
     public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
             throws InterruptedException {
         prepareToBlock();
-        return LocalNode.await(query(level, query, timeout));
+        return RunningNode.await(query(level, query, timeout));
     }
 }

@@ -3,14 +3,13 @@ package io.paxos.internal.facade.routed;
 
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.routed.ExchangeReport.HeldLock;
+import io.paxos.internal.facade.routed.TransactionListing.CoordinatorState;
+import io.paxos.internal.facade.routed.TransactionListing.ListedLock;
+import io.paxos.internal.facade.routed.TransactionListing.ListedOutbox;
+import io.paxos.internal.facade.routed.TransactionListing.ListedTransaction;
 import io.paxos.internal.group.exchange.SlotLocks;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
-import io.paxos.transaction.TransactionListing;
-import io.paxos.transaction.TransactionListing.CoordinatorState;
-import io.paxos.transaction.TransactionListing.ListedLock;
-import io.paxos.transaction.TransactionListing.ListedOutbox;
-import io.paxos.transaction.TransactionListing.ListedTransaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -15,6 +15,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -120,5 +121,12 @@ public record HostFiles(
     /** Returns the directories of all logs. */
     public List<Path> logs() {
         return Stream.concat(Stream.of(placement()), replicas.values().stream()).toList();
+    }
+
+    /** Returns the directories of the logs by group. Group 0 is the placement. */
+    public SortedMap<Integer, Path> logDirectories() throws IOException {
+        SortedMap<Integer, Path> logs = new TreeMap<>(replicas());
+        logs.put(0, placement());
+        return Collections.unmodifiableSortedMap(logs);
     }
 }

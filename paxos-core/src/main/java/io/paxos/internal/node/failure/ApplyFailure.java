@@ -4,6 +4,7 @@ package io.paxos.internal.node.failure;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.Command;
 import io.paxos.model.Position;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -42,5 +43,20 @@ public record ApplyFailure(FailedCall call, int checksum, Command origin, boolea
             return isNew && call.check() >= skip().check();
         }
         return isNew && call.position().compareTo(position()) >= 0;
+    }
+
+    /** Creates the description for applications, whose type belongs to a higher layer. */
+    public interface Description<T> {
+        T create(
+                Position position,
+                String checksum,
+                List<byte[]> commands,
+                String exception,
+                boolean isPartOfTransaction);
+    }
+
+    public <T> T describeWith(Description<T> description) {
+        return description.create(
+                position(), checksumText(), call().commands(), skip().reason(), call().kind() == FailedCall.Kind.PART);
     }
 }

@@ -5,6 +5,7 @@ import io.paxos.Outcome;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.tables.batch.CallEnd;
 import io.paxos.internal.tables.state.BatchSender;
@@ -61,6 +62,10 @@ public final class TableRuntime {
         timer.start();
     }
 
+    public Duration defaultTimeout() {
+        return RunningServers.of(node).configuration().submitTimeout();
+    }
+
     public PaxosNode node() {
         return node;
     }
@@ -112,10 +117,10 @@ public final class TableRuntime {
      * switch yet. So the first calls wait for one linearizable read, at most for the node's timeout.
      */
     public boolean usesNewFormats() {
-        if (!node.usesNewFormats()) {
+        if (!RunningServers.of(node).usesNewFormats()) {
             firstRead().join();
         }
-        return node.usesNewFormats();
+        return RunningServers.of(node).usesNewFormats();
     }
 
     private synchronized CompletableFuture<Boolean> firstRead() {

@@ -3,6 +3,7 @@ package io.paxos.internal.tables.runtime;
 
 import io.paxos.Outcome;
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.tables.batch.CallEnd;
 import io.paxos.internal.tables.batch.PendingBatch;
@@ -68,7 +69,7 @@ final class UpdateRunner {
         this.sender = sender;
         this.onError = onError;
         this.threads = new CallbackDispatcher("paxos-" + node.node() + "-tables", null, onError);
-        this.batcher = new UpdateBatcher(node.configuration().commandBytesMax());
+        this.batcher = new UpdateBatcher(RunningServers.of(node).configuration().commandBytesMax());
     }
 
     static long nowMillis() {

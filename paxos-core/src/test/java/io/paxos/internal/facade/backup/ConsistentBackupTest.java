@@ -20,6 +20,9 @@ import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.StoredAccounts;
 import io.paxos.Transfers;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
+import io.paxos.internal.facade.routed.TransactionListing;
 import io.paxos.internal.host.backup.BackupManifest;
 import io.paxos.internal.host.placement.PlacementCodec;
 import io.paxos.internal.host.placement.PlacementPlanner;
@@ -27,7 +30,6 @@ import io.paxos.internal.host.placement.Plan;
 import io.paxos.model.HashSlotRange;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.testing.TestHostClusterBuilder;
-import io.paxos.transaction.TransactionListing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -83,7 +85,8 @@ class ConsistentBackupTest {
         TestHostCluster<M> next = restoring(machines);
         next.host(1).restoreStoppedGroups(backup, LISTENER, TIMEOUT);
         next.await("all transactions and messages end", () -> {
-            TransactionListing all = next.host(1).listTransactions(TIMEOUT).join();
+            TransactionListing all =
+                    RunningServers.of(next.host(1)).listTransactions(TIMEOUT).join();
             return all.uncoveredGroups().isEmpty()
                     && all.transactions().isEmpty()
                     && all.outboxes().isEmpty();
@@ -170,7 +173,8 @@ class ConsistentBackupTest {
             });
             NodeStatus after = hosts.leader(2).node().status();
             hosts.await(
-                    "snapshots resume", () -> hosts.leader(2).node().status().snapshotSlot() >= after.applied() - 100);
+                    "snapshots resume",
+                    () -> DetailedStatus.of(hosts.leader(2).node().status()).snapshotSlot() >= after.applied() - 100);
         }
         try (var next = restore(backup, group -> new Accounts())) {
             assertEquals(5, totalOf(next.host(1)));
@@ -184,7 +188,7 @@ class ConsistentBackupTest {
         try (var hosts = twoGroups(group -> new Accounts()).start()) {
             PaxosHost<Accounts> host = hosts.host(1);
             host.submit(Accounts.add(BOB, 5)).join();
-            host.createGroup(7, TIMEOUT).join();
+            host.createGroupIfAbsent(7, TIMEOUT).join();
             host.splitGroup(2, 11_000, TIMEOUT);
 
             host.backupConsistently(backup, new BackupListener() {
@@ -228,7 +232,7 @@ class ConsistentBackupTest {
 
     /** Stores a plan that was made while all hosts seemed to run. */
     private static void order(PaxosHost<?> host, Plan plan) throws InterruptedException {
-        host.placementNode().submitAndWait(PlacementCodec.encode(plan), TIMEOUT);
+        RunningServers.of(host).placementNode().submitAndWait(PlacementCodec.encode(plan), TIMEOUT);
     }
 
     @Test
@@ -321,7 +325,7 @@ class ConsistentBackupTest {
             PaxosHost<Accounts> host = hosts.host(1);
             host.submit(Accounts.add(ANN, 10)).join();
             var creation = isPreparing
-                    .thenCompose(began -> host.createGroup(7, TIMEOUT))
+                    .thenCompose(began -> host.createGroupIfAbsent(7, TIMEOUT))
                     .whenComplete((created, failed) -> isCreated.complete(true));
 
             BackupReport report = host.backupConsistently(home.resolve("backup"), LISTENER);
@@ -355,12 +359,12 @@ class ConsistentBackupTest {
             PaxosNode replica = hosts.leader(2).node();
             Duration lease = Duration.ofSeconds(2);
             backUpInOneAttempt(host, lease, () -> {
-                long kept = replica.status().snapshotSlot();
+                long kept = DetailedStatus.of(replica.status()).snapshotSlot();
                 long endNanos = System.nanoTime() + lease.toNanos() * 3 / 2;
                 while (System.nanoTime() - endNanos < 0) {
                     host.submit(Accounts.add(BOB, 1)).join();
                 }
-                assertEquals(kept, replica.status().snapshotSlot());
+                assertEquals(kept, DetailedStatus.of(replica.status()).snapshotSlot());
             });
 
             Internals.localOf(replica)
@@ -370,7 +374,7 @@ class ConsistentBackupTest {
             long abandoned = replica.status().applied();
             hosts.await("snapshots resume", () -> {
                 host.submit(Accounts.add(BOB, 1)).join();
-                return replica.status().snapshotSlot() > abandoned;
+                return DetailedStatus.of(replica.status()).snapshotSlot() > abandoned;
             });
         }
     }
@@ -399,8 +403,8 @@ class ConsistentBackupTest {
         Path backup = home.resolve("backup");
         try (var hosts = twoGroups(group -> new Accounts()).start()) {
             PaxosHost<Accounts> host = hosts.host(1);
-            host.createGroup(7, TIMEOUT).join();
-            host.createGroup(8, TIMEOUT).join();
+            host.createGroupIfAbsent(7, TIMEOUT).join();
+            host.createGroupIfAbsent(8, TIMEOUT).join();
             host.deleteGroup(8, TIMEOUT).join();
             host.submit(Accounts.add(ANN, 10)).join();
             host.log(7).submit(Accounts.add("treasury", 1), TIMEOUT).join();
@@ -416,7 +420,7 @@ class ConsistentBackupTest {
                             .query(ReadLevel.LINEARIZABLE, Accounts.sum())
                             .join()
                             .value()));
-            assertThrows(CompletionException.class, () -> host.createGroup(8, TIMEOUT)
+            assertThrows(CompletionException.class, () -> host.createGroupIfAbsent(8, TIMEOUT)
                     .join());
         }
     }

@@ -20,6 +20,8 @@ import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.SumStore;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestHostCluster;
 import java.io.File;
@@ -104,7 +106,7 @@ class GroupRestoreTest {
             PaxosNode node = hosts.replica(1).node();
             assertEquals(1, increment(hosts, 1));
             var unused = node.execute(hangCommand());
-            eventually("apply is busy", () -> node.status().applyStalledMillis() > 20);
+            eventually("apply is busy", () -> DetailedStatus.of(node.status()).applyStalledMillis() > 20);
             Path replica = replicaDirectory(hosts, 1, 1);
             assertEquals(
                     replica + " has not caught up with group 1; use a voter or a backup",
@@ -118,7 +120,7 @@ class GroupRestoreTest {
         try (var onDisk = TestHostCluster.of(1, 1, group -> new SumStore())) {
             PaxosNode node = onDisk.replica(1).node();
             node.snapshot().join();
-            Backup.copy(node.configuration().directory(), backup);
+            Backup.copy(RunningServers.of(node).configuration().directory(), backup);
         }
         try (var hosts = counters.on(root, 1, 1).build()) {
             PaxosHost<?> host = hosts.start(1);

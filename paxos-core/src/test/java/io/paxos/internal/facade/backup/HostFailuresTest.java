@@ -24,6 +24,7 @@ import io.paxos.NodeStartException;
 import io.paxos.Outcome;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.model.Ballot;
@@ -80,13 +81,17 @@ class HostFailuresTest {
     @Test
     void aReplacementEndsOnlyAfterAReplicaThatWasJustMovedAwayVotes() throws Exception {
         try (var hosts = counters.on(root, 3, 1).start()) {
-            Incarnation old =
-                    hosts.host(3).group(1).orElseThrow().node().status().incarnation();
+            Incarnation old = DetailedStatus.of(
+                            hosts.host(3).group(1).orElseThrow().node().status())
+                    .incarnation();
             Files.move(replicaDirectory(hosts, 3, 1), root.resolve("damaged"));
             hosts.host(3).replaceHost(N3, TIMEOUT).join();
             hosts.awaitSettled();
             assertNotEquals(
-                    old, hosts.host(3).group(1).orElseThrow().node().status().incarnation());
+                    old,
+                    DetailedStatus.of(
+                                    hosts.host(3).group(1).orElseThrow().node().status())
+                            .incarnation());
             assertEquals(
                     List.of(), hosts.host(3).layout().group(1).orElseThrow().lostVotes());
         }
@@ -161,11 +166,11 @@ class HostFailuresTest {
                 var unused = hosts.replica(group).node().execute(hangCommand());
                 eventually(
                         "the state machine hangs",
-                        () -> hosts.host(3)
-                                        .group(group)
-                                        .orElseThrow()
-                                        .node()
-                                        .status()
+                        () -> DetailedStatus.of(hosts.host(3)
+                                                .group(group)
+                                                .orElseThrow()
+                                                .node()
+                                                .status())
                                         .applyStalledMillis()
                                 > 0);
             }
@@ -344,7 +349,7 @@ class HostFailuresTest {
     void aDeletedGroupLeavesNothingInMemory() {
         try (var hosts = counters.on(root, 1, 0).build()) {
             PaxosHost<Counter> host = startAlone(hosts);
-            host.createGroup(5, TIMEOUT).join();
+            host.createGroupIfAbsent(5, TIMEOUT).join();
             increment(hosts, 5);
             var stateMachine = new WeakReference<>(hosts.replica(5).stateMachine());
             host.deleteGroup(5, TIMEOUT).join();

@@ -21,6 +21,10 @@ import io.paxos.Metric;
 import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.SumStore;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.routed.TransactionListing;
+import io.paxos.internal.facade.routed.TransactionListing.CoordinatorState;
+import io.paxos.internal.facade.routed.TransactionListing.ListedLock;
 import io.paxos.internal.host.agent.DormantReplicas;
 import io.paxos.internal.host.backup.RestoreSource;
 import io.paxos.model.Entry;
@@ -30,9 +34,6 @@ import io.paxos.model.HashSlots;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.testing.TestHostClusterBuilder;
 import io.paxos.transaction.Transaction;
-import io.paxos.transaction.TransactionListing;
-import io.paxos.transaction.TransactionListing.CoordinatorState;
-import io.paxos.transaction.TransactionListing.ListedLock;
 import io.paxos.transaction.TransactionOutcome;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,12 +98,13 @@ class AcrossGroupsOperationsTest {
     }
 
     private static List<ListedLock> oldLocks(PaxosHost<?> host) {
-        return host.listTransactions(TIMEOUT).join().locks();
+        return RunningServers.of(host).listTransactions(TIMEOUT).join().locks();
     }
 
     private static void awaitNothingOpen(TestHostCluster<?> hosts) {
         hosts.await("all transactions and messages end", () -> {
-            TransactionListing all = hosts.host(1).listTransactions(TIMEOUT).join();
+            TransactionListing all =
+                    RunningServers.of(hosts.host(1)).listTransactions(TIMEOUT).join();
             return all.transactions().isEmpty() && all.outboxes().isEmpty();
         });
     }
@@ -149,18 +151,21 @@ class AcrossGroupsOperationsTest {
     void aHangingGroupShowsInMetricsHealthAndTheListing() {
         try (var hosts = threeGroups().start()) {
             PaxosHost<Accounts> host = hosts.host(1);
-            assertEquals(List.of(), host.metrics().acrossGroups());
+            assertEquals(List.of(), HostMetrics.of(host.metrics()).acrossGroups());
             assertEquals(Double.NaN, metric(host, "group.locks.1"));
-            assertEquals(0, host.resolveTransactions(1, 2, TIMEOUT).join());
-            assertEquals(Optional.empty(), host.restoreRisk());
+            assertEquals(
+                    0,
+                    RunningServers.of(host).resolveTransactions(1, 2, TIMEOUT).join());
+            assertEquals(Optional.empty(), RunningServers.of(host).restoreRisk());
             try {
                 CompletableFuture<TransactionOutcome> payment = beginPayment(hosts);
                 hosts.await("the idle group's lock ages", () -> metric(host, "group.lock.age.2") >= 2);
                 hosts.await("the coordinator's lock ages", () -> metric(host, "group.lock.age.1") >= 2);
                 hosts.await("the message ages", () -> metric(host, "group.outbox.age.1") >= 1);
 
-                TransactionListing listing =
-                        host.listTransactions(Duration.ofMillis(500)).join();
+                TransactionListing listing = RunningServers.of(host)
+                        .listTransactions(Duration.ofMillis(500))
+                        .join();
                 assertEquals(Set.of(3), listing.uncoveredGroups().keySet());
                 assertEquals(
                         Set.of(
@@ -181,7 +186,7 @@ class AcrossGroupsOperationsTest {
             } finally {
                 mayVote.complete(true);
             }
-            hosts.await("the figures return to 0", () -> host.metrics().acrossGroups().stream()
+            hosts.await("the figures return to 0", () -> HostMetrics.of(host.metrics()).acrossGroups().stream()
                     .allMatch(each -> each.value() == (each.name().endsWith("committed") ? 1 : 0)));
         }
     }
@@ -207,7 +212,12 @@ class AcrossGroupsOperationsTest {
             assertTrue(health.contains("group 2: the outbox is full"), health);
             assertTrue(health.contains("needs this release on all hosts; start or upgrade [n3]"), health);
             assertTrue(host.isReady());
-            assertTrue(host.listTransactions(TIMEOUT).join().outboxes().get(0).isFull());
+            assertTrue(RunningServers.of(host)
+                    .listTransactions(TIMEOUT)
+                    .join()
+                    .outboxes()
+                    .get(0)
+                    .isFull());
         }
     }
 
@@ -230,8 +240,11 @@ class AcrossGroupsOperationsTest {
             host.restoreGroup(2, backups, LISTENER, TIMEOUT, true);
             hosts.await("the lock is old", () -> !oldLocks(host).isEmpty());
             assertEquals(CoordinatorState.FORGOTTEN, oldLocks(host).get(0).coordinatorState());
-            assertThrows(IllegalArgumentException.class, () -> host.resolveTransactions(2, 2, TIMEOUT));
-            assertEquals(1, host.resolveTransactions(2, 1, TIMEOUT).join());
+            assertThrows(IllegalArgumentException.class, () -> RunningServers.of(host)
+                    .resolveTransactions(2, 2, TIMEOUT));
+            assertEquals(
+                    1,
+                    RunningServers.of(host).resolveTransactions(2, 1, TIMEOUT).join());
             assertEquals(0, balance(host, BOB));
 
             host.restoreGroup(2, backups, LISTENER, TIMEOUT, true);
@@ -254,7 +267,7 @@ class AcrossGroupsOperationsTest {
             host.restoreGroup(2, backUpDuringPayment(hosts), LISTENER, TIMEOUT, true);
             hosts.await("the lock is old", () -> !oldLocks(host).isEmpty());
             for (int group = 4; group <= 32; group++) { // With fewer groups, no replica becomes dormant.
-                host.createGroup(group, TIMEOUT).join();
+                host.createGroupIfAbsent(group, TIMEOUT).join();
             }
             PaxosHost<Accounts> restarted = hosts.restart(host); // The backup has asked to keep group 1 running.
             DormantReplicas dormant = Internals.runtimeOf(restarted).core.dormant();
@@ -340,7 +353,7 @@ class AcrossGroupsOperationsTest {
     void theLocksOfADeletedCoordinatorEndByThemselves() {
         try (var hosts = threeGroups().start()) {
             PaxosHost<Accounts> host = hosts.host(1);
-            host.createGroup(7, TIMEOUT).join();
+            host.createGroupIfAbsent(7, TIMEOUT).join();
             host.log(7).submit(sum()).join();
             try {
                 var unused = host.transaction()

@@ -21,11 +21,13 @@ import io.paxos.GroupCounters;
 import io.paxos.GroupCounters.Counter;
 import io.paxos.Internals;
 import io.paxos.NoLeaderException;
-import io.paxos.NodeConfiguration;
 import io.paxos.NodeListener;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.CheckedConfiguration;
+import io.paxos.internal.facade.node.DetailedStatus;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +67,7 @@ class HostIsolationTest {
                     + " io.paxos.GroupCounters$Counter that group 1 in " + hosts.directory(1) + " has used";
             PaxosHost<?> host = hosts.start(1, group -> bean, builder -> {});
             assertEquals(1, increment(hosts, 1));
-            host.createGroup(7, TIMEOUT).join();
+            host.createGroupIfAbsent(7, TIMEOUT).join();
             awaitFailure(host, 7, refusal);
             hosts.stop(hosts.host(1));
 
@@ -91,7 +93,8 @@ class HostIsolationTest {
                 }
                 builder.eachReplica((replica, group) -> replica.submitTimeout(Duration.ofSeconds(77)));
             });
-            NodeConfiguration settings = hosts.replica(1).node().configuration();
+            CheckedConfiguration settings =
+                    RunningServers.of(hosts.replica(1).node()).configuration();
             assertEquals(Duration.ofSeconds(77), settings.submitTimeout());
             eventually("both listeners", () -> events.equals(List.of("first", "second")));
         }
@@ -127,7 +130,8 @@ class HostIsolationTest {
                 host.awaitReady(TIMEOUT);
                 PaxosNode node = host.group(1).orElseThrow().node();
                 var unused = node.execute(hangCommand());
-                eventually("apply is busy", () -> node.status().applyStalledMillis() > 100);
+                eventually(
+                        "apply is busy", () -> DetailedStatus.of(node.status()).applyStalledMillis() > 100);
                 Internals.runtimeOf(host).core.onFailure(new OutOfMemoryError("planted"));
                 counters.release.complete(null);
                 assertEquals(

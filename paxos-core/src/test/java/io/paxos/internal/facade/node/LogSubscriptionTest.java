@@ -2,7 +2,6 @@
 package io.paxos.internal.facade.node;
 
 import static io.paxos.Eventually.eventually;
-import static io.paxos.internal.facade.ApiAccess.api;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,6 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
+import io.paxos.NoLeaderException;
+import io.paxos.NodeClosedException;
+import io.paxos.NodeFailedException;
 import io.paxos.RecordingSubscriber;
 import io.paxos.ScriptedLogReader;
 import io.paxos.model.Entry;
@@ -187,8 +189,8 @@ class LogSubscriptionTest {
     void aTransientFailureIsRetriedAtTheSamePosition() throws Exception {
         subscribe().request(3);
         reader.awaitRead(at(1)).complete(page(1, 3));
-        reader.awaitRead(at(3)).completeExceptionally(api().noLeader("no leader"));
-        reader.awaitRead(at(3)).completeExceptionally(new CompletionException(api().noLeader("no leader")));
+        reader.awaitRead(at(3)).completeExceptionally(new NoLeaderException("no leader"));
+        reader.awaitRead(at(3)).completeExceptionally(new CompletionException(new NoLeaderException("no leader")));
         reader.awaitRead(at(3)).complete(page(3, 4));
         eventually("the third entry", () -> subscriber.signals().size() >= 3);
         assertEquals(List.of(1L, 2L, 3L), subscriber.signals());
@@ -197,8 +199,8 @@ class LogSubscriptionTest {
     static Stream<RuntimeException> permanentFailures() {
         return Stream.of(
                 new LogTrimmedException(at(2), 9, List.of(new NodeId(1)), List.of()),
-                api().closed("closed"),
-                api().failed("failed", null, false),
+                new NodeClosedException("closed"),
+                new NodeFailedException("failed", null, false),
                 new IllegalArgumentException("beyond the end"));
     }
 

@@ -3,7 +3,7 @@ package io.paxos.internal.facade.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.NodeCounts;
+import io.paxos.internal.facade.NodeCounts;
 import io.paxos.internal.node.figures.FigureValues;
 import io.paxos.internal.node.figures.FigureWindows;
 import org.junit.jupiter.api.Test;

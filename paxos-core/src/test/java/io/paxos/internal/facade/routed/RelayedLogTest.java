@@ -160,7 +160,7 @@ class RelayedLogTest {
     @Test
     void aNewGroupWorksAtOnceOnEveryHostAndADeletedOneRefuses() {
         try (var cluster = start(node -> {})) {
-            cluster.host(1).createGroup(9, TIMEOUT).join();
+            cluster.host(1).createGroupIfAbsent(9, TIMEOUT).join();
             assertEquals(1, submit(cluster.host(4).log(9), "a"));
             assertEquals(List.of(1, 9), cluster.host(2).groupNumbers().join());
 

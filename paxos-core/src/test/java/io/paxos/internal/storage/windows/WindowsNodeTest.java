@@ -12,6 +12,7 @@ import com.google.common.jimfs.Jimfs;
 import io.paxos.Backup;
 import io.paxos.NodeStartException;
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.internal.storage.StorageFile;
 import io.paxos.model.ClusterId;
@@ -83,7 +84,7 @@ class WindowsNodeTest {
                 cluster.nodes().forEach(node -> node.snapshot().join());
             }
             cluster.await("the logs are trimmed", () -> cluster.nodes().stream()
-                    .allMatch(node -> node.status().floor() > 0));
+                    .allMatch(node -> DetailedStatus.of(node.status()).floor() > 0));
 
             cluster.add();
 

@@ -5,6 +5,9 @@ import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.PaxosHost;
 import io.paxos.examples.kv.cluster.GroupOwner.OwnVoter;
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.SessionGateway;
+import io.paxos.internal.facade.host.PlacementLayout;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;
 import java.util.HashMap;
@@ -88,7 +91,7 @@ public final class ClusterRoutes {
 
     /** Completes with true once {@link #map} contains all earlier changes of the layout, or else with false. */
     CompletableFuture<Boolean> confirmLayout() {
-        return replicas().host.clients().confirmedLayout().handle((done, failure) -> failure == null);
+        return GroupGateways.of(replicas().host.clients()).confirmedLayout().handle((done, failure) -> failure == null);
     }
 
     private OwnVoter ownVoterOf(GroupLayout group) {
@@ -108,7 +111,7 @@ public final class ClusterRoutes {
     @Nullable
     KvReplica runningVoter(GroupLayout group) {
         KvReplica replica = replicas().find(group.number());
-        if (replica == null || replica.node.clients().isRemoved()) {
+        if (replica == null || SessionGateway.of(replica.node.clients()).isRemoved()) {
             return null;
         }
         return GroupOwner.hasVote(group, self) || replica.votes() ? replica : null;
@@ -135,7 +138,9 @@ public final class ClusterRoutes {
                 || (listsAllGroups
                         && GroupOwner.hasVote(group, self)
                         && runningVoter(group) == null
-                        && current.layout().splitThatCreated(group.number()).isPresent()
+                        && PlacementLayout.of(current.layout())
+                                .splitThatCreated(group.number())
+                                .isPresent()
                         && !replicas().host.failedGroups().containsKey(group.number()));
     }
 
@@ -188,7 +193,10 @@ public final class ClusterRoutes {
         NodeId owner = range.owner().host();
         return !owner.equals(self)
                 && GroupOwner.hasVote(range.group(), owner)
-                && replicas().host.clients().placement().leader().isEmpty();
+                && GroupGateways.of(replicas().host.clients())
+                        .placement()
+                        .leader()
+                        .isEmpty();
     }
 
     /** Returns whether the range's owner or contact has changed since the last {@link #refresh}. */

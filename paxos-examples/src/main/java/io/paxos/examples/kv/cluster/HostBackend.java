@@ -17,6 +17,10 @@ import io.paxos.examples.kv.redis.KvLog;
 import io.paxos.examples.kv.redis.Saves;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.KvStores;
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.ServerMeters;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.internal.operator.LayoutService;
 import io.paxos.transport.netty.internal.report.HostFields;
@@ -110,7 +114,7 @@ public final class HostBackend implements KvBackend {
         routes.start(started);
         UsersComparison users = new UsersComparison(host, security.users());
         started.runAtRefresh(users::publish);
-        host.clients().register(users);
+        GroupGateways.of(host.clients()).register(users);
         new DaemonThread(() -> reportFailure(host, onFailure), "kv-host-end").start();
         var unused = host.metrics(); // starts the measurements for the figures in INFO
         return host;
@@ -161,12 +165,18 @@ public final class HostBackend implements KvBackend {
         page.field("loading", loaded ? 0 : 1);
         page.section("Cluster");
         page.field("cluster_enabled", 1);
-        NodeStatus placement = host == null ? null : host.placementNode().status();
-        NodeFields.writePaxos(page, placement, health);
+        NodeStatus placement =
+                host == null ? null : RunningServers.of(host).placementNode().status();
+        NodeFields.writePaxos(page, DetailedStatus.of(placement), health);
         if (host != null && placement != null) {
-            NodeFields.writeRestartHazards(page, host.placementNode().restartHazards());
-            NodeFields.writeCounts(page, host.metrics().counts(), host.metrics().figures());
-            NodeFields.writeMembers(page, placement);
+            NodeFields.writeRestartHazards(
+                    page,
+                    RunningServers.of(RunningServers.of(host).placementNode()).restartHazards());
+            NodeFields.writeCounts(
+                    page,
+                    ServerMeters.of(host.metrics()).counts(),
+                    host.metrics().figures());
+            NodeFields.writeMembers(page, DetailedStatus.of(placement));
             HostFields.writeGroups(page, LayoutReport.of(host));
         }
         reads.writeTo(page);
@@ -174,19 +184,27 @@ public final class HostBackend implements KvBackend {
         page.field("snapshot_every_bytes", settings.snapshotEveryBytes());
         page.field("store_bytes", storeBytes());
         page.field("store_bytes_max", settings.storeBound().bytesMax());
-        NodeFields.writePeers(page, settings.id(), placement, settings.cluster().addressTexts(), transport);
+        NodeFields.writePeers(
+                page,
+                settings.id(),
+                DetailedStatus.of(placement),
+                settings.cluster().addressTexts(),
+                transport);
     }
 
     /** Some clients wait while a host is loading. A host without a majority must answer them with an error instead. */
     private static boolean hasReplayed(PaxosHost<?> host) {
         Set<Integer> failed = host.failedGroups().keySet();
-        return !host.placementNode().status().isLoading()
+        return !DetailedStatus.of(RunningServers.of(host).placementNode().status())
+                        .isLoading()
                 && host.layout().hashSlotGroups() > 0
                 && host.layout().groups().stream()
                         .filter(group -> group.voters().contains(host.node()) && !failed.contains(group.number()))
                         .filter(group -> !host.layout().isWitness(host.node()))
                         .allMatch(group -> host.group(group.number())
-                                .filter(replica -> !replica.node().status().isLoading())
+                                .filter(replica -> !DetailedStatus.of(
+                                                replica.node().status())
+                                        .isLoading())
                                 .isPresent());
     }
 

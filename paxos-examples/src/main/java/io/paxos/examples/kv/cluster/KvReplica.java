@@ -12,6 +12,7 @@ import io.paxos.examples.kv.node.StoreGate;
 import io.paxos.examples.kv.store.Keyspace;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.StoreBound;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +49,10 @@ final class KvReplica implements AutoCloseable {
         storeGate = new StoreGate(bound, this::countBytes);
         log = new NodeLog(machine, storeGate, reads);
         once = new OnceSessions(
-                node.clients(), node::catchUp, command -> storeGate.refusal(command, storeGate.usedBytes()), sessions);
+                SessionGateway.of(node.clients()),
+                node::catchUp,
+                command -> storeGate.refusal(command, storeGate.usedBytes()),
+                sessions);
         log.startServingGroup(group, once);
     }
 
@@ -97,7 +101,7 @@ final class KvReplica implements AutoCloseable {
 
     /** Returns whether the replica knows this leader. {@link NodeId#NONE} asks whether it knows none. */
     boolean isLedBy(NodeId leader) {
-        return node.clients().leader().orElse(NodeId.NONE).equals(leader);
+        return SessionGateway.of(node.clients()).leader().orElse(NodeId.NONE).equals(leader);
     }
 
     /** Answers the waiting {@code ONCE} commands. The host closes the node. */

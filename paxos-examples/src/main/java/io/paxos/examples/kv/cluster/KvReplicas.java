@@ -4,8 +4,6 @@ package io.paxos.examples.kv.cluster;
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
 import io.paxos.HostedGroup;
-import io.paxos.NodeCounts;
-import io.paxos.NodeTimings;
 import io.paxos.PaxosHost;
 import io.paxos.examples.kv.ClientSecurity;
 import io.paxos.examples.kv.KvServer;
@@ -15,6 +13,10 @@ import io.paxos.examples.kv.node.ReadCounts;
 import io.paxos.examples.kv.node.StoreGate;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.StoreBound;
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.NodeTimings;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.session.SessionCensus;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
@@ -98,7 +100,7 @@ final class KvReplicas implements AutoCloseable {
     }
 
     private KvReplica observed(KvReplica replica) {
-        var unused = replica.node.observe(new NodeTimings() {
+        var unused = RunningServers.of(replica.node).observe(new NodeTimings() {
             @Override
             public void applied(long nanos, int commands) {
                 replica.onApplied();
@@ -184,7 +186,7 @@ final class KvReplicas implements AutoCloseable {
 
     private SessionCensus census() {
         return SessionCensus.sumOf(byGroup.values().stream()
-                .map(replica -> replica.node.clients().sessionCensus())
+                .map(replica -> SessionGateway.of(replica.node.clients()).sessionCensus())
                 .toList());
     }
 

@@ -7,6 +7,7 @@ import io.paxos.examples.kv.redis.InvalidArgumentException;
 import io.paxos.examples.kv.redis.KvLog;
 import io.paxos.examples.kv.store.KeySlots;
 import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.transaction.Transaction;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -85,6 +86,7 @@ sealed class RelayedKvLog implements KvLog permits RelayedListings {
 
     @Override
     public Optional<Instant> timeOfDay() {
-        return routes.replicas().host.placementNode().timeOfDay();
+        return RunningServers.of(RunningServers.of(routes.replicas().host).placementNode())
+                .timeOfDay();
     }
 }

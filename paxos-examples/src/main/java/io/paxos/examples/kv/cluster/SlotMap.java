@@ -3,7 +3,8 @@ package io.paxos.examples.kv.cluster;
 
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
-import io.paxos.GroupSplit;
+import io.paxos.internal.facade.host.GroupSplit;
+import io.paxos.internal.facade.host.PlacementLayout;
 import io.paxos.internal.host.placement.KeyRanges;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
@@ -56,7 +57,8 @@ record SlotMap(ClusterLayout layout, KeyRanges<Range> keys, long epoch, long los
 
     private static boolean isStarting(ClusterLayout layout, GroupLayout group) {
         return group.leader().isEmpty()
-                && layout.splitThatCreated(group.number())
+                && PlacementLayout.of(layout)
+                        .splitThatCreated(group.number())
                         .filter(GroupSplit::isInProgress)
                         .isPresent();
     }
@@ -69,7 +71,7 @@ record SlotMap(ClusterLayout layout, KeyRanges<Range> keys, long epoch, long los
     /** Counts the children with a lower number than their parent. They reuse the number of a cancelled split. */
     long backwardSplits() {
         return ranges().stream()
-                .flatMap(range -> layout.splitThatCreated(range.group.number()).stream())
+                .flatMap(range -> PlacementLayout.of(layout).splitThatCreated(range.group.number()).stream())
                 .filter(split -> split.child() < split.parent())
                 .count();
     }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.cluster;
 
-import io.paxos.EndpointStatus;
 import io.paxos.HostLayout;
 import io.paxos.PaxosHost;
 import io.paxos.examples.login.UsersFile;
+import io.paxos.internal.facade.EndpointStatus;
 import io.paxos.model.NodeId;
 import java.time.Instant;
 import java.util.ArrayList;

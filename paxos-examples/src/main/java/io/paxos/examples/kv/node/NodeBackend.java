@@ -15,6 +15,9 @@ import io.paxos.examples.kv.redis.KvLog;
 import io.paxos.examples.kv.redis.Saves;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.SessionGateway;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.internal.operator.MemberService;
 import io.paxos.transport.netty.internal.report.InfoWriter;
@@ -63,12 +66,12 @@ public final class NodeBackend implements KvBackend {
         PaxosNode started = startNode(onFailure);
         node = started;
         oncePool = new OncePool(
-                started.clients()::sessionCount,
-                security.newQuota(started.clients()::sessionCensus),
+                SessionGateway.of(started.clients())::sessionCount,
+                security.newQuota(SessionGateway.of(started.clients())::sessionCensus),
                 settings.onceTimeout(),
                 settings.timeout());
         OnceSessions sessions = new OnceSessions(
-                started.clients(),
+                SessionGateway.of(started.clients()),
                 () -> started.read(ReadLevel.LINEARIZABLE, stateMachine::storeBytes),
                 command -> storeRefusal(0, command),
                 oncePool);
@@ -112,7 +115,7 @@ public final class NodeBackend implements KvBackend {
     @Override
     public int sessionCount() {
         PaxosNode running = node;
-        return running == null ? 0 : running.clients().sessionCount();
+        return running == null ? 0 : SessionGateway.of(running.clients()).sessionCount();
     }
 
     @Override
@@ -127,20 +130,26 @@ public final class NodeBackend implements KvBackend {
         page.field("loading", log.isLoading() ? 1 : 0);
         PaxosNode running = node;
         NodeStatus status = running == null ? null : running.status();
-        NodeFields.writePaxos(page, status, health);
+        NodeFields.writePaxos(page, DetailedStatus.of(status), health);
         if (running != null && status != null) {
-            NodeFields.writeRestartHazards(page, running.restartHazards());
-            NodeFields.writeCounts(page, running.counts(), running.metrics().figures());
-            NodeFields.writeMembers(page, status);
+            NodeFields.writeRestartHazards(page, RunningServers.of(running).restartHazards());
+            NodeFields.writeCounts(
+                    page, RunningServers.of(running).counts(), running.metrics().figures());
+            NodeFields.writeMembers(page, DetailedStatus.of(status));
             log.readCounts.writeTo(page);
-            NodeFields.writeSnapshots(page, status);
+            NodeFields.writeSnapshots(page, DetailedStatus.of(status));
             page.field("snapshot_every_bytes", settings.snapshotEveryBytes());
             page.field("store_bytes", stateMachine.storeBytes());
             page.field("store_slot", stateMachine.lastCommandSlot());
             page.field("store_bytes_max", settings.storeBound().bytesMax());
-            NodeFields.writeDisk(page, running, status);
+            NodeFields.writeDisk(page, running, DetailedStatus.of(status));
         }
-        NodeFields.writePeers(page, settings.id(), status, settings.cluster().addressTexts(), transport);
+        NodeFields.writePeers(
+                page,
+                settings.id(),
+                DetailedStatus.of(status),
+                settings.cluster().addressTexts(),
+                transport);
     }
 
     @Override

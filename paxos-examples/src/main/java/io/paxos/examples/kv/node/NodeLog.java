@@ -19,6 +19,9 @@ import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.StoreBound;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.SessionGateway;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
@@ -127,7 +130,8 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private void start(PaxosNode node, OnceSessions once, @Nullable UpgradeGuard upgrade) {
         ExpiryTicker expiry =
                 new ExpiryTicker(stateMachine.keyspace(), node::isLeader, () -> tick(node), System.nanoTime());
-        running = new Running(node, once, upgrade, expiry, node.status().knownChosen());
+        running = new Running(
+                node, once, upgrade, expiry, DetailedStatus.of(node.status()).knownChosen());
     }
 
     /**
@@ -163,7 +167,11 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     @Override
     public boolean hasLocalReads() {
         Running current = running;
-        return current != null && !current.node.configuration().localReaders().isEmpty();
+        return current != null
+                && !RunningServers.of(current.node)
+                        .configuration()
+                        .localReaders()
+                        .isEmpty();
     }
 
     /** Starts a thread that runs the task every {@link #POLL_MILLIS}, with the current {@link System#nanoTime}. */
@@ -204,7 +212,9 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     /** Whether the node's state is still empty or incomplete. See {@link NodeStatus#isLoading}. */
     boolean isLoading() {
         Running current = running;
-        if (!loaded && current != null && !current.node.status().isLoading()) {
+        if (!loaded
+                && current != null
+                && !DetailedStatus.of(current.node.status()).isLoading()) {
             loaded = true;
         }
         return !loaded;
@@ -234,7 +244,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     @Override
     public List<CompletableFuture<byte[]>> submitAll(List<KvCommand> commands) {
         Running current = running;
-        if (current == null || current.node.clients().isRemoved()) {
+        if (current == null || SessionGateway.of(current.node.clients()).isRemoved()) {
             byte[] error = current == null ? LogErrors.LOADING : LogErrors.REMOVED;
             return Collections.nCopies(commands.size(), CompletableFuture.completedFuture(error));
         }
@@ -320,7 +330,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     /** A restore advances agreed time without a command. The store follows only with the next one. */
     private boolean hasOverdueKeys(Running current) {
         return stateMachine.keyspace().nextDeadlineMillis()
-                < current.node.clients().agreedTimeMillis() - ExpiryTicker.IDLE_MILLIS_MAX;
+                < SessionGateway.of(current.node.clients()).agreedTimeMillis() - ExpiryTicker.IDLE_MILLIS_MAX;
     }
 
     /** @param needsTick whether overdue keys prevent the reads. The result is then empty */
@@ -332,7 +342,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
                 () -> needsTick && hasOverdueKeys(current) ? List.of() : readStore(reads, current);
         boolean awaitsLoad = level.equals(ReadLevel.LOCAL) && isLoading();
         CompletableFuture<ReadResult<List<byte[]>>> result =
-                awaitsLoad && current.node.status().knownChosen() == 0
+                awaitsLoad && DetailedStatus.of(current.node.status()).knownChosen() == 0
                         ? current.node.read(level, reader, EMPTY_NODE_TIMEOUT)
                         : current.node.read(linearizable && hasLocalReads() ? ReadLevel.LEASED : level, reader);
         return result.handle((read, failure) -> {
@@ -358,7 +368,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
         long estimatedMillis = current.expiry.estimateMillis(System.nanoTime());
         List<byte[]> replies = new ArrayList<>(reads.size());
         Function<KvCommand, byte @Nullable []> store = command -> {
-            current.node.dependOnlyOn(() -> stateMachine.keysThatDecide(command));
+            RunningServers.of(current.node).dependOnlyOn(() -> stateMachine.keysThatDecide(command));
             return stateMachine.readWithoutCopy(command, estimatedMillis);
         };
         for (Read read : reads) {
@@ -366,7 +376,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
             if (read.gate() instanceof ReadRun run) {
                 replies.add(run.readAll(store));
             } else {
-                current.node.dependOnlyOn(() -> stateMachine.keysThatDecide(command));
+                RunningServers.of(current.node).dependOnlyOn(() -> stateMachine.keysThatDecide(command));
                 Supplier<byte[]> storeRead = () -> stateMachine.read(command, estimatedMillis);
                 replies.add(serves(command) ? read.gate().read(storeRead) : LogErrors.KEY_MOVED);
             }
@@ -399,7 +409,9 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     @Override
     public Optional<Instant> timeOfDay() {
         Running current = running;
-        return current == null ? Optional.empty() : current.node.timeOfDay();
+        return current == null
+                ? Optional.empty()
+                : RunningServers.of(current.node).timeOfDay();
     }
 
     @Override
@@ -408,7 +420,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
         if (current == null) {
             return CompletableFuture.completedFuture(STARTING_ONCE);
         }
-        if (current.node.clients().isRemoved()) {
+        if (SessionGateway.of(current.node.clients()).isRemoved()) {
             return CompletableFuture.completedFuture(REMOVED_ONCE);
         }
         if (!mayDelay(command.command().operation())) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.node;
 
-import io.paxos.ClientGateway;
 import io.paxos.internal.base.Sha256;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.session.SessionUser;
 import io.paxos.model.SessionId;
 import java.nio.ByteBuffer;
@@ -32,12 +32,12 @@ public record OnceName(SessionUser user, String client, SessionId session, long 
     }
 
     /** Returns whether another user has a session with the id of this name. */
-    boolean isTaken(ClientGateway node) {
+    boolean isTaken(SessionGateway node) {
         return SessionUser.isReserved(session) && node.sessionCensus().isForeign(user, session);
     }
 
     /** See {@link io.paxos.internal.session.SessionCensus#mayForward}. */
-    boolean mayForward(ClientGateway node) {
+    boolean mayForward(SessionGateway node) {
         return node.sessionCensus().mayForward(user, session);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.node;
 
-import io.paxos.ClientGateway;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.Decline;
 import io.paxos.internal.session.SessionCensus;
@@ -97,7 +97,7 @@ final class OnceSession implements SessionReceiver {
     final OnceName name;
     private final SessionId id;
     private final long timeoutMillis;
-    private final ClientGateway gateway;
+    private final SessionGateway gateway;
     private final Executor ownerThread;
 
     /** Completes when this node has applied every command that any node has answered. */
@@ -128,7 +128,7 @@ final class OnceSession implements SessionReceiver {
     OnceSession(
             OnceName name,
             long timeoutMillis,
-            ClientGateway gateway,
+            SessionGateway gateway,
             Executor ownerThread,
             Supplier<CompletableFuture<?>> catchUp,
             Admission admission,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.node;
 
-import io.paxos.ClientGateway;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.session.SessionTable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -18,7 +18,7 @@ public final class OnceSessions implements AutoCloseable {
      */
     public static final int SESSIONS_MAX = SessionTable.CLIENT_SESSIONS_MAX / 4 * 3;
 
-    final ClientGateway gateway;
+    final SessionGateway gateway;
     final Supplier<CompletableFuture<?>> upToDate;
     final OnceSession.Admission admission;
     private final OncePool pool;
@@ -31,7 +31,7 @@ public final class OnceSessions implements AutoCloseable {
      * @param admission decides on the session thread whether a command may enter the log
      */
     public OnceSessions(
-            ClientGateway gateway,
+            SessionGateway gateway,
             Supplier<CompletableFuture<?>> upToDate,
             OnceSession.Admission admission,
             OncePool pool) {

@@ -10,6 +10,7 @@ import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.util.ArrayList;
@@ -151,7 +152,7 @@ final class UpgradeGuard {
         }
         if (nowNanos - snapshotDueNanos >= 0) {
             snapshotDueNanos = nowNanos + REPEAT_NANOS;
-            if (node.status().snapshotSlot() < machine.firstExtendedSlot()) {
+            if (DetailedStatus.of(node.status()).snapshotSlot() < machine.firstExtendedSlot()) {
                 LOG.info("{}: the log contains extended commands; taking a snapshot that prevents a downgrade", self);
                 var unused = node.snapshot(); // a later poll repeats it if it fails
             }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.redis;
 
-import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.examples.kv.node.LogErrors;
 import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ public final class Saves {
         this.nodes = replicas;
         this.directories = () -> Stream.ofNullable(replicas.get())
                 .flatMap(List::stream)
-                .map(node -> node.configuration().directory())
+                .map(node -> RunningServers.of(node).configuration().directory())
                 .toList();
     }
 
@@ -61,7 +62,7 @@ public final class Saves {
         boolean hasStarted = false;
         boolean isBusy = false;
         for (PaxosNode node : running) {
-            NodeStatus status = node.status();
+            DetailedStatus status = DetailedStatus.of(node.status());
             isBusy |= status.isTakingSnapshot();
             if (!status.isTakingSnapshot() && status.applied() > 0) {
                 hasStarted = true;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.store;
 
-import io.paxos.EndpointStatus;
+import io.paxos.internal.facade.EndpointStatus;
 import io.paxos.internal.store.rocksdb.RocksMemory;
 import io.paxos.internal.store.rocksdb.RocksStore;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.store;
 
-import io.paxos.EndpointStatus;
 import io.paxos.examples.cli.DaemonThread;
 import io.paxos.examples.kv.store.CompactionSchedule.Sizes;
+import io.paxos.internal.facade.EndpointStatus;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

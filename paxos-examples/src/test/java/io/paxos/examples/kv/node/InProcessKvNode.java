@@ -16,6 +16,7 @@ import io.paxos.examples.kv.redis.Saves;
 import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.StoreBound;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
@@ -71,8 +72,12 @@ public final class InProcessKvNode implements AutoCloseable {
                 .submitTimeout(timeout);
         more.accept(builder);
         node = builder.start();
-        pool = new OncePool(node.clients()::sessionCount, null, Duration.ofHours(1), timeout);
-        once = new OnceSessions(node.clients(), () -> node.read(ReadLevel.LINEARIZABLE, () -> ""), any -> null, pool);
+        pool = new OncePool(SessionGateway.of(node.clients())::sessionCount, null, Duration.ofHours(1), timeout);
+        once = new OnceSessions(
+                SessionGateway.of(node.clients()),
+                () -> node.read(ReadLevel.LINEARIZABLE, () -> ""),
+                any -> null,
+                pool);
         log.startServing(node, once, transport, cluster);
         listener = EmbeddedKv.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -17,6 +17,8 @@ import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.StoreBound;
+import io.paxos.internal.facade.SessionGateway;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.model.PieceMemory;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
@@ -152,7 +154,8 @@ class NodeLogTest {
         thirdIsOutdated = false;
         assertEquals("+OK | :6", first.ask("MSET k 5", "INCR k"), "the first extended write keeps its place");
         for (InProcessKvNode each : nodes) {
-            KvCluster.await("snapshot", () -> each.node.status().snapshotSlot() > 0);
+            KvCluster.await(
+                    "snapshot", () -> DetailedStatus.of(each.node.status()).snapshotSlot() > 0);
         }
     }
 
@@ -233,7 +236,7 @@ class NodeLogTest {
         MembershipChange removal =
                 MembershipChange.from(third.node.status().membership()).remove(THIRD);
         nodes.get(0).node.changeMembership(removal, InProcessKvNode.TIMEOUT).join();
-        KvCluster.await("removal", () -> third.node.clients().isRemoved());
+        KvCluster.await("removal", () -> SessionGateway.of(third.node.clients()).isRemoved());
         for (String command : List.of("GET k", "SET k v", "SETEX k 9 v")) {
             String reply = third.ask(command);
             assertTrue(reply.startsWith("-CLOSING this node was removed from the cluster"), reply);

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.ClientGateway;
 import io.paxos.ReadLevel;
-import io.paxos.ReadReceiver;
 import io.paxos.examples.kv.KvCluster;
 import io.paxos.examples.kv.store.KvCommand;
+import io.paxos.internal.facade.ReadReceiver;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.Decline;
 import io.paxos.internal.session.SessionCensus;
@@ -44,7 +44,7 @@ class OnceSessionTest {
     private final List<Command> sent = new ArrayList<>();
     private final SessionTable table = new SessionTable();
 
-    private final ClientGateway gateway = new ClientGateway() {
+    private final SessionGateway gateway = new SessionGateway() {
         @Override
         public ClusterId cluster() {
             return new ClusterId("test");

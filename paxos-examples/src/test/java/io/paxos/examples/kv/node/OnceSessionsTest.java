@@ -4,13 +4,13 @@ package io.paxos.examples.kv.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.ClientGateway;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.KvCluster;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.session.SessionOpening;
 import io.paxos.internal.session.SessionUser;
@@ -54,13 +54,13 @@ class OnceSessionsTest {
 
     private OnceSessions sessions(PaxosNode node, Duration timeout) {
         return new OnceSessions(
-                node.clients(),
+                SessionGateway.of(node.clients()),
                 () -> node.read(ReadLevel.LINEARIZABLE, () -> ""),
                 command -> isFull ? FULL : null,
-                poolOf(node.clients(), timeout));
+                poolOf(SessionGateway.of(node.clients()), timeout));
     }
 
-    private OncePool poolOf(ClientGateway gateway, Duration timeout) {
+    private OncePool poolOf(SessionGateway gateway, Duration timeout) {
         OncePool pool = new OncePool(gateway::sessionCount, null, timeout, TIMEOUT);
         pools.add(pool);
         return pool;
@@ -94,12 +94,12 @@ class OnceSessionsTest {
         assertEquals(":1", incremented(0, "known", 1));
         KvCluster.await(
                 "sessions of three nodes and one name",
-                () -> cluster.node(1).clients().sessionCount() == 4);
-        ClientGateway real = cluster.node(1).clients();
+                () -> SessionGateway.of(cluster.node(1).clients()).sessionCount() == 4);
+        SessionGateway real = SessionGateway.of(cluster.node(1).clients());
         int others = 49_152 - 4 - 2;
-        ClientGateway almostFull = (ClientGateway) Proxy.newProxyInstance(
+        SessionGateway almostFull = (SessionGateway) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {ClientGateway.class},
+                new Class<?>[] {SessionGateway.class},
                 (proxy, method, arguments) -> method.getName().equals("sessionCount")
                         ? others + real.sessionCount()
                         : method.invoke(real, arguments));
@@ -122,7 +122,7 @@ class OnceSessionsTest {
         SessionUser billing = SessionUser.named("billing");
         byte[] payload =
                 billing.openingInLog(SessionOpening.at(0, 1, 2, 86_400_000)).encode();
-        ClientGateway node = cluster.node(1).clients();
+        SessionGateway node = SessionGateway.of(cluster.node(1).clients());
         cluster.await("the session is open", () -> {
             node.submit(List.of(new Command(Command.Kind.SESSION_OPEN, name.session(), 1, 1, 1, payload)));
             return node.sessionCensus().contains(billing, name.session());

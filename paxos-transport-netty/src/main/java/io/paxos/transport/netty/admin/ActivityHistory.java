@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.NodeCounts;
+import io.paxos.internal.facade.NodeCounts;
 import io.paxos.model.NodeId;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -4,7 +4,8 @@ package io.paxos.transport.netty.admin;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
-import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.host.HostMetrics;
 import io.paxos.transport.netty.internal.report.InfoFields;
 import io.paxos.transport.netty.internal.report.InfoWriter;
 import io.paxos.transport.netty.internal.report.LayoutReport;
@@ -50,6 +51,7 @@ final class AdminRoutes implements HttpConnection.Routes {
     }
 
     void attach(PaxosServer server) {
+        var unused = RunningServers.of(server); // Refuses a fake now, and not at the first request.
         boolean needsTimers = settings.metrics() == null;
         detach(attached.getAndSet(
                 server instanceof PaxosHost<?> host
@@ -108,7 +110,7 @@ final class AdminRoutes implements HttpConnection.Routes {
         List<String> reasons = settings.health(current).reasons();
         return page.html(
                 new HostSections(LayoutReport.of(host), fields, reasons, figures, path),
-                host.metrics().acrossGroups(),
+                HostMetrics.of(host.metrics()).acrossGroups(),
                 Instant.now());
     }
 
@@ -140,8 +142,8 @@ final class AdminRoutes implements HttpConnection.Routes {
         if (current == null || !obstacles.isEmpty()) {
             return CompletableFuture.completedFuture(List.copyOf(obstacles));
         }
-        return ApiAccess.api()
-                .probesOf(current.server())
+        return RunningServers.of(current.server())
+                .probes()
                 .restartObstacles()
                 .completeOnTimeout(
                         List.of("this node could not ask the other voters"), SURVEY_SECONDS_MAX, TimeUnit.SECONDS);

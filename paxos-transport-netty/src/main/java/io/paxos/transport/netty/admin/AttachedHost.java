@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.HostMetrics;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
-import io.paxos.TimerMetric;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.ServerMeters;
+import io.paxos.internal.facade.TimerMetric;
+import io.paxos.internal.facade.host.HostMetrics;
 import io.paxos.transport.netty.internal.operator.LayoutService;
 import io.paxos.transport.netty.internal.report.HostFields;
 import io.paxos.transport.netty.internal.report.InfoWriter;
@@ -25,7 +27,7 @@ record AttachedHost(
 
     /** @param needsTimers false if the application's registry measures the durations */
     static AttachedHost of(PaxosHost<?> host, boolean needsTimers) {
-        HostMetrics metrics = host.metrics();
+        HostMetrics metrics = HostMetrics.of(host.metrics());
         TimerHistograms timers = new TimerHistograms();
         Runnable stopTimers = needsTimers ? metrics.observe(TimerMetric.observer(timers::record)) : () -> {};
         return new AttachedHost(host, new LayoutService(host, Map.of()), new ActivityHistory(), timers, stopTimers);
@@ -33,7 +35,7 @@ record AttachedHost(
 
     @Override
     public PaxosNode node() {
-        return host.placementNode();
+        return RunningServers.of(host).placementNode();
     }
 
     @Override
@@ -49,6 +51,6 @@ record AttachedHost(
     @Override
     public void sample() {
         layout.measureLoad();
-        history.sample(Instant.now(), host.metrics().counts(), Optional.empty(), host.isReady());
+        history.sample(Instant.now(), ServerMeters.of(host.metrics()).counts(), Optional.empty(), host.isReady());
     }
 }

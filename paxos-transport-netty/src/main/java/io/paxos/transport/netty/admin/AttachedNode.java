@@ -3,7 +3,8 @@ package io.paxos.transport.netty.admin;
 
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
-import io.paxos.TimerMetric;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.TimerMetric;
 import io.paxos.transport.netty.internal.operator.MemberService;
 import io.paxos.transport.netty.internal.report.InfoWriter;
 import io.paxos.transport.netty.internal.report.NodeFields;
@@ -24,7 +25,8 @@ record AttachedNode(
     static AttachedNode of(PaxosNode node, boolean needsTimers) {
         node.metrics(); // starts the measurements of the last minute
         TimerHistograms timers = new TimerHistograms();
-        Runnable stopTimers = needsTimers ? node.observe(TimerMetric.observer(timers::record)) : () -> {};
+        Runnable stopTimers =
+                needsTimers ? RunningServers.of(node).observe(TimerMetric.observer(timers::record)) : () -> {};
         return new AttachedNode(node, new MemberService(node, Map.of()), new ActivityHistory(), timers, stopTimers);
     }
 
@@ -41,6 +43,9 @@ record AttachedNode(
     @Override
     public void sample() {
         history.sample(
-                Instant.now(), node.counts(), node.leader(), node.health().isReady());
+                Instant.now(),
+                RunningServers.of(node).counts(),
+                node.leader(),
+                node.health().isReady());
     }
 }

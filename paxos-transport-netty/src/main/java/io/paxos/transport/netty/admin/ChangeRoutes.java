@@ -152,7 +152,7 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
 
     private static CompletableFuture<HttpReply> transfer(PaxosNode node, List<String> words, String client) {
         checkArgument(words.size() <= 1, "name at most one successor, such as n2");
-        NodeId self = node.configuration().node();
+        NodeId self = node.node();
         Optional<NodeId> target = words.stream().findFirst().map(NodeId::parse);
         if (node.status().role() != NodeStatus.Role.LEADING) { // A leader with a failed state machine can transfer too.
             String leader = node.leader()

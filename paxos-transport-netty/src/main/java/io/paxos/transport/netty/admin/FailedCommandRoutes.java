@@ -5,6 +5,7 @@ import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.HostedGroup;
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.report.FailedCommandText;
 import java.util.Locale;
@@ -63,7 +64,7 @@ final class FailedCommandRoutes {
         Position position = Position.parse(body.group(1));
         PaxosNode node = waitingIn(subject).get(group);
         if (node == null && subject instanceof AttachedHost host) { // A repeated request finds the group running again.
-            node = host.host()
+            node = RunningServers.of(host.host())
                     .wakeGroup(group)
                     .getNow(Optional.empty())
                     .map(HostedGroup::node)

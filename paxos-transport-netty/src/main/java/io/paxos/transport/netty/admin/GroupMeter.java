@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.HostMetrics;
 import io.paxos.HostedGroup;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosHost;
+import io.paxos.internal.facade.host.HostMetrics;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.transport.netty.admin.ReplicaFigures.FollowerLag;
 import io.paxos.transport.netty.internal.report.GroupRates;
 import java.util.Comparator;
@@ -21,10 +22,10 @@ record GroupMeter(GroupRates rates) {
 
     /** Returns the figures of the running replicas, by group. */
     Map<Integer, ReplicaFigures> measure(PaxosHost<?> host) {
-        HostMetrics metrics = host.metrics();
+        HostMetrics metrics = HostMetrics.of(host.metrics());
         Map<Integer, ReplicaFigures> figures = new HashMap<>();
         for (HostedGroup<?> group : host.runningGroups()) {
-            NodeStatus status = group.node().status();
+            DetailedStatus status = DetailedStatus.of(group.node().status());
             var ofReplica = new ReplicaFigures(
                     lagOf(status),
                     slowestOf(status),
@@ -35,13 +36,13 @@ record GroupMeter(GroupRates rates) {
         return figures;
     }
 
-    private static OptionalLong lagOf(NodeStatus status) {
+    private static OptionalLong lagOf(DetailedStatus status) {
         return status.leader().isEmpty()
                 ? OptionalLong.empty()
                 : OptionalLong.of(Math.max(0, status.knownChosen() + status.lagSlots() - status.applied()));
     }
 
-    private static Optional<FollowerLag> slowestOf(NodeStatus status) {
+    private static Optional<FollowerLag> slowestOf(DetailedStatus status) {
         if (status.role() != NodeStatus.Role.LEADING) {
             return Optional.empty();
         }

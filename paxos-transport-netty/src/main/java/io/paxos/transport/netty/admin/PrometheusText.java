@@ -3,7 +3,7 @@ package io.paxos.transport.netty.admin;
 
 import io.paxos.Metric;
 import io.paxos.PaxosNode;
-import io.paxos.TimerMetric;
+import io.paxos.internal.facade.TimerMetric;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -38,11 +38,8 @@ final class PrometheusText {
             return ofApplication != null ? ofApplication.get() : "paxos_live 1\npaxos_ready 0\n";
         }
         PaxosNode node = attached.node();
-        PrometheusText out = new PrometheusText(Map.of(
-                "cluster",
-                node.cluster().name(),
-                "node",
-                node.configuration().node().toString()));
+        PrometheusText out = new PrometheusText(
+                Map.of("cluster", node.cluster().name(), "node", node.node().toString()));
         for (ApplicationFigure figure : settings.figures()) {
             out.family(figure.key(), "gauge", figure.description());
             out.sample(figure.key(), Map.of(), figure.value());

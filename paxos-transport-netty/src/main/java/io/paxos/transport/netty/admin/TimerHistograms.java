@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.TimerMetric;
+import io.paxos.internal.facade.TimerMetric;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;

@@ -13,8 +13,8 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import io.paxos.ClientGateway;
-import io.paxos.HostGateway;
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.EventLoops;
@@ -75,14 +75,14 @@ public final class NettyClientEndpoint implements AutoCloseable {
     NettyClientEndpoint(
             Address address,
             EndpointContext context,
-            @Nullable HostGateway host,
+            @Nullable GroupGateways host,
             @Nullable TlsFactory tls,
             boolean tlsOptional,
             Sockets sockets,
             @Nullable EventLoopGroup sharedGroup)
             throws IOException {
         this.context = context;
-        ClientGateway gateway = context.gateway;
+        SessionGateway gateway = context.gateway;
         EndpointGuard guard = context.guard;
         String threadName = "paxos-" + gateway.node() + "-clients";
         this.tlsOptional = tlsOptional;

@@ -5,6 +5,8 @@ import io.netty.channel.EventLoopGroup;
 import io.paxos.ClientGateway;
 import io.paxos.HostGateway;
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.session.SessionTable;
 import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
@@ -48,8 +50,8 @@ import org.slf4j.LoggerFactory;
 public final class NettyClientEndpointBuilder {
     private final Address bind;
     private final Map<NodeId, Address> addresses = new TreeMap<>();
-    private @Nullable ClientGateway gateway;
-    private @Nullable HostGateway host;
+    private @Nullable SessionGateway gateway;
+    private @Nullable GroupGateways host;
     private @Nullable TlsFactory contextTls;
     private @Nullable TlsCredentials credentials;
     private int tlsReloadMillis = CertificateReloader.INTERVAL_MILLIS_DEFAULT;
@@ -78,7 +80,7 @@ public final class NettyClientEndpointBuilder {
 
     /** Sets the node to serve. Pass {@code node.clients()}. */
     public NettyClientEndpointBuilder gateway(ClientGateway gateway) {
-        this.gateway = gateway;
+        this.gateway = SessionGateway.of(gateway);
         this.host = null;
         return this;
     }
@@ -91,8 +93,9 @@ public final class NettyClientEndpointBuilder {
      * group of a connection. The other limits hold for all of the host's groups together.
      */
     public NettyClientEndpointBuilder gateways(HostGateway host) {
-        this.gateway = host.placement();
-        this.host = host;
+        GroupGateways groups = GroupGateways.of(host);
+        this.gateway = groups.placement();
+        this.host = groups;
         return this;
     }
 
@@ -327,7 +330,7 @@ public final class NettyClientEndpointBuilder {
      * @throws IllegalArgumentException if the gateway is missing, or a value is out of range
      */
     public NettyClientEndpoint start() throws IOException {
-        ClientGateway node = gateway;
+        SessionGateway node = gateway;
         if (node == null) {
             throw new IllegalArgumentException(
                     "gateway: missing; call gateway(node.clients()) or gateways(host.clients())");

@@ -28,12 +28,12 @@ import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.transaction.Transaction;
 import io.paxos.transport.netty.internal.client.Call;
-import io.paxos.transport.netty.internal.client.ClientFailures;
 import io.paxos.transport.netty.internal.client.ClientLoop;
 import io.paxos.transport.netty.internal.client.ClientSettings;
 import io.paxos.transport.netty.internal.client.CommandCompletion;
 import io.paxos.transport.netty.internal.client.InFlightLimiter;
 import io.paxos.transport.netty.internal.client.PendingRead;
+import io.paxos.transport.netty.internal.client.ReadFailures;
 import io.paxos.transport.netty.internal.client.ReadyWaiter;
 import io.paxos.transport.netty.internal.client.ReleaseGate;
 import io.paxos.transport.netty.internal.client.RemoteLogReader;
@@ -573,7 +573,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         if (!loop.tryHoldQuery(query.length, future)) {
             limiter.releaseRead();
             return CompletableFuture.failedFuture(
-                    ClientFailures.readFailed(ReadRefusal.OVERLOADED, HeapBudget.QUERIES.describeRefusal()));
+                    ReadFailures.failed(ReadRefusal.OVERLOADED, HeapBudget.QUERIES.describeRefusal()));
         }
         loop.submit(log, limiter, new PendingRead(level, query.clone(), deadlineMillis, future));
         return future;

@@ -3,21 +3,16 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.PaxosException;
 import io.paxos.ReadRefusal;
-import io.paxos.transport.netty.internal.client.ClientFailures;
 
 /** A read of a {@link PaxosClient} failed. It had no effect, and can be repeated. */
 public final class RemoteReadException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
-    static {
-        ClientFailures.FOR_READS.install(RemoteReadException::new);
-    }
-
     private final ReadRefusal reason;
     private final boolean isTransient;
 
-    private RemoteReadException(ReadRefusal reason, String message, boolean isTransient) {
+    public RemoteReadException(ReadRefusal reason, String message, boolean isTransient) {
         super(message);
         this.reason = reason;
         this.isTransient = isTransient;

@@ -6,7 +6,7 @@
  *
  * <pre>
  * application threads         the client's I/O thread                a node
- * PaxosClient.execute ──▶ queue ──▶ session ──▶ connection ══▶ NettyClientEndpoint ──▶ ClientGateway
+ * PaxosClient.execute ──▶ queue ──▶ session ──▶ connection ══▶ NettyClientEndpoint ──▶ SessionGateway
  *    future ◀── callback thread ◀── session ◀── connection ◀══ results, gaps, refusals
  * </pre>
  *

@@ -8,7 +8,7 @@ import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
-import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.opentelemetry.PaxosTracing;
 import io.paxos.transport.netty.internal.report.ServerHealth;
@@ -71,7 +71,7 @@ final class MonitoringBeans {
     /** Spring has one readiness for the traffic and for rolling updates. So it means what {@code /admitted} means. */
     private static boolean isAdmitted(PaxosServer server) {
         return server.isReady()
-                && ApiAccess.api().probesOf(server).admissionObstacles().isEmpty();
+                && RunningServers.of(server).probes().admissionObstacles().isEmpty();
     }
 
     private static HealthBeans.Verdict healthOf(ServerLifecycle lifecycle) {

@@ -90,7 +90,7 @@ final class PropertyWording {
                 .collect(Collectors.joining(", "));
         RuntimeException explained =
                 names.isEmpty() ? failed : new PropertyException(message + ". See " + names, failed);
-        return failed instanceof NodeStartException && StartFailures.isLasting(failed)
+        return failed instanceof NodeStartException start && start.needsOperator()
                 ? new LastingStartFailure(explained)
                 : explained;
     }

@@ -10,7 +10,6 @@ import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.StateMachine;
-import io.paxos.internal.facade.ApiAccess;
 import io.paxos.tables.TableMachine;
 import io.paxos.tables.Tables;
 import io.paxos.transport.netty.NettyTransport;
@@ -110,7 +109,7 @@ final class ServerBeans {
         }
         host.transport(build(member.transport())).eachReplica(this::customize);
         customizers.forEach(each -> each.host(host));
-        return manage(() -> ApiAccess.api().prepare(host));
+        return manage(host::prepare);
     }
 
     @Bean
@@ -142,7 +141,7 @@ final class ServerBeans {
         node.formatIfEmpty(isTemporary || isOn("format")).autoJoin(isOn("auto-join"));
         node.rejoin(isOn("rejoin")).join(isOn("join"));
         customize(node.transport(build(member.transport())));
-        return manage(() -> ApiAccess.api().prepare(node));
+        return manage(node::prepare);
     }
 
     /**

@@ -5,8 +5,8 @@ import static java.util.function.Function.identity;
 
 import io.paxos.PaxosException;
 import io.paxos.PaxosServer;
-import io.paxos.internal.facade.ApiAccess;
 import io.paxos.internal.facade.DeferredStart;
+import io.paxos.internal.facade.StartsAtFirstUse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ final class ServerLifecycle implements SmartLifecycle, ApplicationListener<Appli
     /** Takes over a server that has not started. */
     void manage(PaxosServer prepared) {
         server = prepared;
-        DeferredStart<?> start = ApiAccess.api().startOf(prepared);
+        DeferredStart<?> start = ((StartsAtFirstUse) prepared).deferredStart();
         start.explainFailuresWith(PropertyWording::explain);
         start.whenStarted(running -> onStarted(prepared));
     }
@@ -119,7 +119,8 @@ final class ServerLifecycle implements SmartLifecycle, ApplicationListener<Appli
     }
 
     void startServer() {
-        server().ifPresent(prepared -> ApiAccess.api().startOf(prepared).startOnce());
+        server().ifPresent(prepared ->
+                ((StartsAtFirstUse) prepared).deferredStart().startOnce());
     }
 
     /** Creates a directory that {@link #destroy} deletes. */

@@ -3,7 +3,7 @@ package io.paxos.transport.netty.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.NodeCounts;
+import io.paxos.internal.facade.NodeCounts;
 import io.paxos.model.NodeId;
 import java.time.Instant;
 import java.util.List;

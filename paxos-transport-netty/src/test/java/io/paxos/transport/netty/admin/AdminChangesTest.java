@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.StateMachine;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.testing.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -72,7 +73,7 @@ class AdminChangesTest {
             assertEquals("405 a change needs POST", exchange("OPTIONS", path, AUTHORIZED, ""));
         }
         assertEquals("405 a change needs POST", exchange("GET", "/snapshot", AUTHORIZED, ""));
-        assertEquals(0, cluster.node(1).status().snapshotSlot());
+        assertEquals(0, DetailedStatus.of(cluster.node(1).status()).snapshotSlot());
     }
 
     @Test

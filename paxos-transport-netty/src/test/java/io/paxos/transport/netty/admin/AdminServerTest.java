@@ -8,11 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.FailedCommand;
-import io.paxos.NodeCounts;
-import io.paxos.NodeTimings;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.LibraryVersion;
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.NodeTimings;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
 import io.paxos.transport.InProcessNetwork;
@@ -160,7 +161,7 @@ class AdminServerTest {
         startNode(entry -> entry.command());
         server.attach(node);
         await("/ready", 200, "");
-        node.observe(new NodeTimings() {
+        RunningServers.of(node).observe(new NodeTimings() {
             @Override
             public void sampled(NodeCounts counts) {
                 released.join();

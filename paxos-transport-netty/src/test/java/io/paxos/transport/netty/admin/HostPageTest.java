@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.PaxosHost;
 import io.paxos.StateMachine;
+import io.paxos.internal.facade.host.HostMetrics;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestHostCluster;
@@ -83,7 +84,7 @@ class HostPageTest {
             Map<Integer, ReplicaFigures> figures = meter.measure(host);
             assertTrue(figures.get(1).writesPerSecond().orElseThrow() > 0);
             assertEquals(0, figures.get(2).writesPerSecond().orElseThrow());
-            assertEquals(OptionalLong.empty(), host.metrics().stateBytes(3));
+            assertEquals(OptionalLong.empty(), HostMetrics.of(host.metrics()).stateBytes(3));
             String page = text(admin, "/groups-by-size");
             assertEquals(0, awakeGroups(host));
             assertTrue(page.contains("|1|running|n1 eu-1 n2 eu-2 n3 eu-3 |0|0|2.0 KiB|"), page);

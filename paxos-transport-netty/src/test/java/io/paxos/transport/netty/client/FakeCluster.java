@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import io.paxos.ClientGateway;
 import io.paxos.LogReader;
 import io.paxos.ReadLevel;
-import io.paxos.ReadReceiver;
 import io.paxos.ReadRefusal;
+import io.paxos.internal.facade.ReadReceiver;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.ModelLog;
 import io.paxos.internal.protocol.Replica;
@@ -93,7 +93,7 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     /** The gateway of one node. */
-    public final class Node implements ClientGateway {
+    public final class Node implements SessionGateway {
         private final NodeId id;
         private final ModelLog.Replica replica = log.new Replica();
         private final Map<SessionId, SessionReceiver> receivers = new HashMap<>();

@@ -134,7 +134,7 @@ class GroupsConsumerTest {
             LogConsumer consumer = LogConsumer.ofGroups("audit", client, store);
             consumer.caughtUp().join();
 
-            hosts.host(1).createGroup(70, TIMEOUT).join();
+            hosts.host(1).createGroupIfAbsent(70, TIMEOUT).join();
             write(client, 1, 70);
             hosts.cluster.await("the new group is consumed", () -> store.equalsAll(written));
             assertEquals(List.of(1, 70), groupsOf(consumer));
@@ -221,7 +221,7 @@ class GroupsConsumerTest {
             assertEquals(hosts.host(1).groupOf("ann"), client.groupOf("ann").join());
             assertEquals(List.of(1, 2, 3), client.groupNumbers().join());
 
-            hosts.host(2).createGroup(1_000_000, TIMEOUT).join();
+            hosts.host(2).createGroupIfAbsent(1_000_000, TIMEOUT).join();
             assertEquals(List.of(1, 2, 3, 1_000_000), client.groupNumbers().join());
 
             impatient.awaitReady(TIMEOUT);

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
-import io.paxos.NodeTimings;
 import io.paxos.cost.Bound;
 import io.paxos.cost.Costs;
+import io.paxos.internal.facade.NodeTimings;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.ServerMeters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +39,7 @@ class GroupsCostTest {
             LongAdder forces = new LongAdder();
             LongAdder slots = new LongAdder();
             for (int number = 1; number <= HOSTS; number++) {
-                var unused = hosts.host(number).metrics().observe(new NodeTimings() {
+                var unused = ServerMeters.of(hosts.host(number).metrics()).observe(new NodeTimings() {
                     @Override
                     public void forced(long nanos, long bytes) {
                         forces.increment();
@@ -78,8 +80,10 @@ class GroupsCostTest {
 
     private static long framesSent(SocketHosts hosts) {
         return IntStream.rangeClosed(1, HOSTS)
-                .mapToLong(number ->
-                        hosts.host(number).placementNode().transportCounters().get("frames.sent"))
+                .mapToLong(number -> RunningServers.of(
+                                RunningServers.of(hosts.host(number)).placementNode())
+                        .transportCounters()
+                        .get("frames.sent"))
                 .sum();
     }
 }

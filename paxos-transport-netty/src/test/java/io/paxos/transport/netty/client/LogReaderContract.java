@@ -16,6 +16,7 @@ import io.paxos.LogTrimmedException;
 import io.paxos.NodeClosedException;
 import io.paxos.OtherLogException;
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -156,7 +157,7 @@ abstract class LogReaderContract {
 
     @Test
     void theReaderKnowsItsLog() {
-        FoundingId id = replica(3).status().founding();
+        FoundingId id = DetailedStatus.of(replica(3).status()).founding();
 
         assertEquals(id, reader.logId().join());
         assertEquals(Optional.empty(), reader.origin().join());

@@ -9,12 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.ClientGateway;
 import io.paxos.LogReader;
 import io.paxos.Outcome;
 import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.session.SessionCensus;
 import io.paxos.internal.session.SessionOpening;
@@ -232,7 +232,8 @@ class LoginTest {
         reader.send(new Attach(CHOSEN, 1), new Submit(List.of(opening(CHOSEN), command(CHOSEN, 2))));
         assertTrue(reader.expect(ClientMessage.Ended.class).text().endsWith("needs write"));
         assertArrayEquals(ONE, connectAs("billing").submitAndWait(ONE, TIMEOUT));
-        assertEquals(0, cluster.node(1).clients().sessionCensus().count(SessionUser.named("reader")));
+        assertEquals(
+                0, SessionGateway.of(cluster.node(1).clients()).sessionCensus().count(SessionUser.named("reader")));
     }
 
     @Test
@@ -285,7 +286,7 @@ class LoginTest {
                 ClientRight.WRITE, client.expect(ClientMessage.LoggedIn.class).right());
         client.expect(Welcome.class);
         assertEquals(Status.APPLIED, attachAndOpen(client, CHOSEN));
-        assertTrue(cluster.node(1).clients().sessionCensus().contains(SessionUser.DEFAULT, CHOSEN));
+        assertTrue(SessionGateway.of(cluster.node(1).clients()).sessionCensus().contains(SessionUser.DEFAULT, CHOSEN));
     }
 
     @Test
@@ -362,7 +363,7 @@ class LoginTest {
     private void plant(SessionUser user, SessionId inLog) {
         byte[] payload =
                 user.openingInLog(SessionOpening.at(0, 1, 2, 86_400_000)).encode();
-        ClientGateway node = cluster.node(1).clients();
+        SessionGateway node = SessionGateway.of(cluster.node(1).clients());
         cluster.node(1)
                 .read(ReadLevel.LINEARIZABLE, () -> "the leader is ready")
                 .join();
@@ -397,10 +398,10 @@ class LoginTest {
 
     @Test
     void commandForTheSessionOfAnotherUserEndsTheAttachmentBeforeAnyReport() throws IOException {
-        ClientGateway node = cluster.node(1).clients();
-        ClientGateway withoutReports = (ClientGateway) Proxy.newProxyInstance(
+        SessionGateway node = SessionGateway.of(cluster.node(1).clients());
+        SessionGateway withoutReports = (SessionGateway) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {ClientGateway.class},
+                new Class<?>[] {SessionGateway.class},
                 (proxy, method, arguments) ->
                         method.getName().equals("attach") ? null : method.invoke(node, arguments));
         serve(builder -> builder.gateway(withoutReports).guard(this::check));
@@ -417,10 +418,10 @@ class LoginTest {
     }
 
     /** Returns a gateway to the node whose census has not seen any opening. */
-    private ClientGateway laggingGateway() {
-        ClientGateway node = cluster.node(1).clients();
-        return (ClientGateway) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {ClientGateway.class}, (proxy, method, arguments) -> {
+    private SessionGateway laggingGateway() {
+        SessionGateway node = SessionGateway.of(cluster.node(1).clients());
+        return (SessionGateway) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {SessionGateway.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("sessionCensus")) {
                         return new SessionCensus();
                     }

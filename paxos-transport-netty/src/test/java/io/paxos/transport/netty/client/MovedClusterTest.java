@@ -10,6 +10,7 @@ import io.paxos.MembershipChange;
 import io.paxos.MembershipOutcome;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
@@ -91,7 +92,7 @@ class MovedClusterTest {
             MembershipOutcome outcome =
                     founder.node.changeMembership(change, TIMEOUT).get();
             assertInstanceOf(MembershipOutcome.Done.class, outcome, outcome::toString);
-            until("the founder knows of its removal", founder.node.clients()::isRemoved);
+            until("the founder knows of its removal", SessionGateway.of(founder.node.clients())::isRemoved);
             try (PaxosClient late = founder.connect()) {
                 assertEquals(1, late.submitAndWait(EMPTY, TIMEOUT)[0]);
             }

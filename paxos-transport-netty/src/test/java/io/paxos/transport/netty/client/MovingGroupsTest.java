@@ -17,11 +17,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.BackupListener;
 import io.paxos.CommandToken;
-import io.paxos.HostGateway;
 import io.paxos.LogReader;
 import io.paxos.OtherLogException;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.Ports;
@@ -74,7 +75,7 @@ class MovingGroupsTest {
         try (SocketHosts hosts = new SocketHosts(root, 1, 2, 1).start();
                 Proxy proxy = new Proxy(hosts.endpoint(1).localAddress().getPort())) {
             // The routes name the proxy too, so the client has no other way to the host.
-            hosts.host(1).advertise(HostGateway.CLIENT_SERVICE, LOOPBACK + ":" + proxy.port());
+            hosts.host(1).advertise(GroupGateways.CLIENT_SERVICE, LOOPBACK + ":" + proxy.port());
             until(
                     "the address is stored",
                     () -> hosts.host(1).layout().toString().contains(":" + proxy.port()));
@@ -110,7 +111,12 @@ class MovingGroupsTest {
 
                 LogReader fresh = client.log(1).reader();
                 assertEquals(
-                        hosts.host(1).group(1).orElseThrow().node().status().founding(),
+                        DetailedStatus.of(hosts.host(1)
+                                        .group(1)
+                                        .orElseThrow()
+                                        .node()
+                                        .status())
+                                .founding(),
                         fresh.logId().join());
                 assertInstanceOf(
                         OtherLogException.class,
@@ -169,13 +175,13 @@ class MovingGroupsTest {
     void wildcardAddressIsAdvertisedWithTheHostOfTheTransport() throws Exception {
         try (SocketHosts hosts = new SocketHosts(root, 1, 1, 1).start()) {
             int port = Ports.free();
-            hosts.host(1).clients().advertiseClientAddress("0.0.0.0:" + port);
+            GroupGateways.of(hosts.host(1).clients()).advertiseClientAddress("0.0.0.0:" + port);
             until("the layout has the address", () -> hosts.host(1)
                     .layout()
                     .hosts()
                     .get(0)
                     .addresses()
-                    .equals(Map.of(HostGateway.CLIENT_SERVICE, LOOPBACK + ":" + port)));
+                    .equals(Map.of(GroupGateways.CLIENT_SERVICE, LOOPBACK + ":" + port)));
         }
     }
 

@@ -17,6 +17,7 @@ import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.internal.facade.PublicOutcomes;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
@@ -123,7 +124,7 @@ class PaxosClientTest {
     @Test
     void invalidCommandsInAPipelineAreRefusedAndTheOthersTakeEffectInOrder() {
         APPLIED.clear();
-        int sessionsBefore = node.clients().sessionCount();
+        int sessionsBefore = SessionGateway.of(node.clients()).sessionCount();
         List<String> commands = IntStream.range(0, 60)
                 .mapToObj(i -> (i % 7 < 2 ? "bad" : "good") + i)
                 .toList();
@@ -144,7 +145,9 @@ class PaxosClientTest {
         }
         assertEquals(
                 commands.stream().filter(command -> command.startsWith("good")).toList(), APPLIED);
-        assertTrue(node.clients().sessionCount() <= sessionsBefore + 1, "a rejection must not use up a session");
+        assertTrue(
+                SessionGateway.of(node.clients()).sessionCount() <= sessionsBefore + 1,
+                "a rejection must not use up a session");
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.paxos.LogReader;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
+import io.paxos.internal.facade.GroupGateways;
 import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.GroupGuard;
@@ -167,8 +168,7 @@ class SplitClientTest {
             // One is the host's, and one was fenced.
             assertEquals(
                     3,
-                    hosts.host(1)
-                            .clients()
+                    GroupGateways.of(hosts.host(1).clients())
                             .group(1)
                             .orElseThrow()
                             .sessionCensus()
@@ -182,7 +182,10 @@ class SplitClientTest {
         try (FakeCluster old = new FakeCluster(1);
                 SocketHosts hosts =
                         new SocketHosts(root, 1, 2, 1).clientPort(port).start()) {
-            old.name = hosts.host(1).clients().placement().cluster().toString();
+            old.name = GroupGateways.of(hosts.host(1).clients())
+                    .placement()
+                    .cluster()
+                    .toString();
             old.founding = new FoundingId(1, 1);
             hosts.stop(1);
             NettyClientEndpoint endpoint = NettyClientEndpoint.on(SocketHosts.LOOPBACK, port)

@@ -19,6 +19,7 @@ import io.paxos.consumer.ConsumerPosition;
 import io.paxos.consumer.ConsumerStatus;
 import io.paxos.consumer.LogConsumer;
 import io.paxos.consumer.PageStore;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -227,7 +228,8 @@ class SplitConsumerTest {
             }
             hosts.cluster.await("all voters run and hold", () -> hosts.cluster.hosts().stream()
                     .allMatch(host -> host.group(2)
-                            .map(group -> group.node().status().holds())
+                            .map(group ->
+                                    DetailedStatus.of(group.node().status()).holds())
                             .equals(Optional.of(List.of("audit")))));
             hosts.cluster.awaitEqualState();
 

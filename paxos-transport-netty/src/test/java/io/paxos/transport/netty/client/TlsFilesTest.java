@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.ClientGateway;
 import io.paxos.Outcome;
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.testing.TestCluster;
 import io.paxos.transport.netty.internal.client.CaFileTls;
 import io.paxos.transport.netty.internal.tls.SampleCa;
@@ -106,7 +106,7 @@ class TlsFilesTest {
         ca.issue(-1, "127.0.0.1").write(certificate, key);
         try (var real = TestCluster.of(1, () -> entry -> new byte[0])) {
             PaxosNode node = real.node(1);
-            try (NettyClientEndpoint endpoint = start(node.clients())) {
+            try (NettyClientEndpoint endpoint = start(SessionGateway.of(node.clients()))) {
                 awaitReason(node, "TLS of the client port: peers may refuse this node: .*certificate expired at");
 
                 SampleCa middle = ca.intermediate("middle", 20);
@@ -144,14 +144,14 @@ class TlsFilesTest {
         until(regex, () -> pattern.matcher(node.health().toString()).find());
     }
 
-    private NettyClientEndpoint start(ClientGateway gateway) throws IOException {
+    private NettyClientEndpoint start(SessionGateway gateway) throws IOException {
         return builder(gateway)
                 .tls(certificate, key)
                 .tlsReloadInterval(Duration.ofMillis(20))
                 .start();
     }
 
-    private static NettyClientEndpointBuilder builder(ClientGateway gateway) {
+    private static NettyClientEndpointBuilder builder(SessionGateway gateway) {
         return NettyClientEndpoint.on("127.0.0.1", 0).gateway(gateway).helloTimeout(LONG);
     }
 

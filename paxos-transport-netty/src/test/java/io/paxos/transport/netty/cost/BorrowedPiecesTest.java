@@ -16,6 +16,7 @@ import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.SumStore;
 import io.paxos.internal.base.PieceLender;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.message.Message.SnapshotPiece;
 import io.paxos.internal.model.CountedMemory;
 import io.paxos.internal.model.SnapshotId;
@@ -238,7 +239,7 @@ class BorrowedPiecesTest {
             voter.awaitReady(TIMEOUT);
             until("the log is trimmed", () -> {
                 voter.submitAndWait(new byte[1], TIMEOUT);
-                return voter.status().floor() > 0;
+                return DetailedStatus.of(voter.status()).floor() > 0;
             });
             long sum = SumStore.sumOf(voter.submitAndWait(new byte[1], TIMEOUT));
             PaxosNode learner = startNode("n2", peers, copy);
@@ -284,12 +285,12 @@ class BorrowedPiecesTest {
             var source = first.group(1).isPresent() ? first : second;
             var target = first.group(1).isPresent() ? second : first;
             PaxosNode replica = source.group(1).orElseThrow().node();
-            while (replica.status().floor() == 0) {
+            while (DetailedStatus.of(replica.status()).floor() == 0) {
                 replica.submitAndWait(new byte[1], TIMEOUT);
                 replica.snapshot().join();
             }
             source.moveGroup(1, List.of(target.node()), TIMEOUT).join();
-            long floor = replica.status().floor();
+            long floor = DetailedStatus.of(replica.status()).floor();
             until("the target has the state", () -> target.group(1)
                     .filter(group -> group.node().status().applied() > floor)
                     .isPresent());

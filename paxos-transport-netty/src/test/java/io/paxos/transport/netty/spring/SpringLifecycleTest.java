@@ -19,6 +19,7 @@ import io.paxos.PaxosServer;
 import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
 import io.paxos.StateMachine;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.model.Entry;
 import io.paxos.tables.TableMachine;
@@ -188,7 +189,9 @@ class SpringLifecycleTest extends SpringFixture {
         properties.putAll(Map.of("paxos.admin-port", "1", "paxos.client-port", "1", "paxos.auto-start", "false"));
         properties.remove("paxos.node");
         start(Accounts.class, AnnotatedTest.class);
-        Path directory = context.getBean(PaxosNode.class).configuration().directory();
+        Path directory = RunningServers.of(context.getBean(PaxosNode.class))
+                .configuration()
+                .directory();
 
         assertTrue(context.getBean(PaxosNode.class).isLeader());
         assertEquals(5, deposit(context.getBean(ReplicatedLog.class)));

@@ -13,6 +13,7 @@ import io.paxos.Accounts;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.ReplicatedLog;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
@@ -62,7 +63,9 @@ class SpringPropertiesTest extends SpringFixture {
         PropertyNames.ALL.forEach(name -> properties.putIfAbsent("paxos." + name, " "));
         properties.put("paxos.voters", "");
 
-        assertEquals(List.of(new NodeId(1)), startNode().configuration().voters());
+        assertEquals(
+                List.of(new NodeId(1)),
+                RunningServers.of(startNode()).configuration().voters());
         assertEquals(Map.of(), context.getBeansOfType(AdminServer.class));
         assertEquals(Map.of(), context.getBeansOfType(PaxosClient.class));
     }
@@ -72,7 +75,9 @@ class SpringPropertiesTest extends SpringFixture {
         properties.remove("paxos.peers");
         properties.putAll(Map.of("paxos.peers.n1", "127.0.0.1:" + Ports.free(), "paxos.voters", "n1,"));
 
-        assertEquals(List.of(new NodeId(1)), startNode().configuration().voters());
+        assertEquals(
+                List.of(new NodeId(1)),
+                RunningServers.of(startNode()).configuration().voters());
     }
 
     @Test
@@ -80,7 +85,7 @@ class SpringPropertiesTest extends SpringFixture {
         properties.remove("paxos.format");
         properties.putAll(Map.of("paxos.peers", "n1=127.0.0.1:0", "paxos.auto-join", "true"));
 
-        assertTrue(startNode().configuration().toString().contains("autoJoin=true"));
+        assertTrue(RunningServers.of(startNode()).configuration().toString().contains("autoJoin=true"));
     }
 
     @Test
@@ -95,7 +100,9 @@ class SpringPropertiesTest extends SpringFixture {
                 "127.0.0.9:7209",
                 node.status().membership().members().get(0).address().orElseThrow());
         String expected = "submitTimeout=PT42S, heartbeat=PT0.1S, electionTimeoutMin=PT1S, electionTimeoutMax=PT1.5S";
-        assertTrue(node.configuration().toString().contains(expected), node.configuration()::toString);
+        assertTrue(
+                RunningServers.of(node).configuration().toString().contains(expected),
+                RunningServers.of(node).configuration()::toString);
     }
 
     @Test
@@ -160,7 +167,7 @@ class SpringPropertiesTest extends SpringFixture {
         });
         properties.put("paxos.tls-bundle", "members");
         PaxosNode node = startNode();
-        assertTrue(node.configuration().transport().requiresTls());
+        assertTrue(RunningServers.of(node).configuration().transport().requiresTls());
         eventually("a healthy node", () -> node.health().reasons().isEmpty());
 
         bundles.updateBundle("members", bundleOf(ca.issue(home, new ClusterId("bank"), new NodeId(2))));

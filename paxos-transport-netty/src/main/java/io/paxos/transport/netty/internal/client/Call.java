@@ -59,8 +59,7 @@ public sealed interface Call extends QueuedCall
         @Override
         public void refuse(Outcome.Reason reason, String text, FutureCompleter completer) {
             if (!watch.isClosed()) {
-                completer.add(
-                        () -> watch.end(reason == Outcome.Reason.CLOSED ? null : ClientFailures.readDenied(text)));
+                completer.add(() -> watch.end(reason == Outcome.Reason.CLOSED ? null : ReadFailures.denied(text)));
             }
         }
     }

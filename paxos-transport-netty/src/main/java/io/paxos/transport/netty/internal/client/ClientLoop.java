@@ -242,7 +242,7 @@ public final class ClientLoop {
     }
 
     public RemoteReadException tooManyReads() {
-        return ClientFailures.readFailed(
+        return ReadFailures.failed(
                 ReadRefusal.OVERLOADED,
                 isSaturated()
                         ? describeSaturation()

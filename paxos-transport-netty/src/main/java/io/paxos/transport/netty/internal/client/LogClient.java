@@ -180,7 +180,7 @@ public final class LogClient implements RemoteReads.Port {
         denial = denials.ofAll();
         if (denial != null && (reads.isBusy() || !watches.isEmpty())) {
             reads.abandon(PendingRead.denial(denial));
-            watches.failAll(ClientFailures.readDenied(denial));
+            watches.failAll(ReadFailures.denied(denial));
         }
         String ofCommands = denial != null ? denial : denials.ofCommands();
         if (ofCommands != null) {

@@ -51,11 +51,11 @@ record LogCompleter(InFlightLimiter limiter, FutureCompleter completer, Supplier
         return switch (refusal.status()) {
             case NO_LEADER -> exceptionOf(Outcome.Reason.NO_LEADER, refusal.text());
             case OVERLOADED -> exceptionOf(Outcome.Reason.OVERLOADED, refusal.text());
-            case TIMED_OUT -> ClientFailures.readFailed(ReadRefusal.TIMED_OUT, refusal.text());
-            case CLOSED -> ClientFailures.readFailed(ReadRefusal.CLOSED, refusal.text());
-            case DISABLED -> ClientFailures.readDenied(refusal.text());
+            case TIMED_OUT -> ReadFailures.failed(ReadRefusal.TIMED_OUT, refusal.text());
+            case CLOSED -> ReadFailures.failed(ReadRefusal.CLOSED, refusal.text());
+            case DISABLED -> ReadFailures.denied(refusal.text());
             case BEYOND_END -> new IllegalArgumentException(refusal.text());
-            case FAILED, ANSWERED, TRIMMED -> ClientFailures.readFailed(ReadRefusal.FAILED, refusal.text());
+            case FAILED, ANSWERED, TRIMMED -> ReadFailures.failed(ReadRefusal.FAILED, refusal.text());
         };
     }
 
@@ -80,7 +80,7 @@ record LogCompleter(InFlightLimiter limiter, FutureCompleter completer, Supplier
 
     /** Returns the failure of a read for {@link Call#refuse}. */
     static PaxosException refusalOf(Outcome.Reason reason, String text) {
-        return reason == Outcome.Reason.INVALID ? ClientFailures.readDenied(text) : exceptionOf(reason, text);
+        return reason == Outcome.Reason.INVALID ? ReadFailures.denied(text) : exceptionOf(reason, text);
     }
 
     /** The core creates its exceptions only from outcomes. */

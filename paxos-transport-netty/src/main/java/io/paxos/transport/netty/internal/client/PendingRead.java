@@ -189,8 +189,8 @@ public final class PendingRead implements Call, Runnable {
                     Objects.requireNonNull(answer.status().refusal()), text);
         }
         return isDenial(answer)
-                ? ClientFailures.readDenied(text)
-                : ClientFailures.readFailed(answer.status().refusal(), text);
+                ? ReadFailures.denied(text)
+                : ReadFailures.failed(answer.status().refusal(), text);
     }
 
     private static Optional<Duration> ageOf(ReadAnswer answer) {

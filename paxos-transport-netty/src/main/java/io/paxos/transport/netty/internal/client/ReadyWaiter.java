@@ -3,6 +3,7 @@ package io.paxos.transport.netty.internal.client;
 
 import io.paxos.Outcome;
 import io.paxos.PaxosException;
+import io.paxos.transport.netty.client.LoginRefusedException;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,7 +25,7 @@ public record ReadyWaiter(long deadlineMillis, CompletableFuture<Optional<Outcom
             Thread.currentThread().interrupt();
             fail(Outcome.Reason.NO_LEADER, "interrupted before the client was ready");
         } catch (ExecutionException refused) {
-            throw ClientFailures.loginRefused(
+            throw new LoginRefusedException(
                     String.valueOf(Objects.requireNonNull(refused.getCause()).getMessage()));
         }
         failure.join().ifPresent(Outcome::resultOrThrow);
@@ -35,7 +36,7 @@ public record ReadyWaiter(long deadlineMillis, CompletableFuture<Optional<Outcom
     }
 
     public void onLoginRefused(String text) {
-        failure.completeExceptionally(ClientFailures.loginRefused(text));
+        failure.completeExceptionally(new LoginRefusedException(text));
     }
 
     @Override

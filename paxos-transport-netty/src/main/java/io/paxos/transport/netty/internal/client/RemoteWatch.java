@@ -33,7 +33,7 @@ public final class RemoteWatch extends WatchDelivery<ReadResult<byte[]>> impleme
 
     @Override
     protected RuntimeException overloadOf(String reason) {
-        return ClientFailures.readFailed(ReadRefusal.OVERLOADED, reason);
+        return ReadFailures.failed(ReadRefusal.OVERLOADED, reason);
     }
 
     @Override

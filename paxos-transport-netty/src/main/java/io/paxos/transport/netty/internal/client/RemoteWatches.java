@@ -72,7 +72,7 @@ final class RemoteWatches {
         } else if (stateByWatch.size() >= ClientMessage.Subscribe.WATCHES_MAX) {
             fail(
                     watch,
-                    ClientFailures.readFailed(
+                    ReadFailures.failed(
                             ReadRefusal.OVERLOADED, "the client has " + stateByWatch.size() + " watches; close some"));
         } else {
             stateByWatch.put(watch, new WatchState(watch));
@@ -161,7 +161,7 @@ final class RemoteWatches {
         int bytesMax = FramePacker.queryBytesMax(link.limits().frameBytesMax());
         if (query.length > bytesMax) {
             String text = "query: " + query.length + " bytes are outside the allowed range 0.." + bytesMax;
-            fail(state.watch, ClientFailures.readFailed(ReadRefusal.TOO_LARGE, text));
+            fail(state.watch, ReadFailures.failed(ReadRefusal.TOO_LARGE, text));
             return;
         }
         state.id = --lastId;

@@ -2,8 +2,8 @@
 package io.paxos.transport.netty.internal.endpoint;
 
 import io.netty.channel.Channel;
-import io.paxos.ClientGateway;
 import io.paxos.LogPage;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +22,7 @@ final class AppliedSlotWatch {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final ClientGateway gateway;
+    private final SessionGateway gateway;
     private final Channel channel;
     private final Runnable onReached;
     private final AtomicLong awaitedSlot = new AtomicLong(NEVER);
@@ -34,7 +34,7 @@ final class AppliedSlotWatch {
     private boolean isNeeded;
     private boolean isStopScheduled;
 
-    AppliedSlotWatch(ClientGateway gateway, Channel channel, Runnable onReached) {
+    AppliedSlotWatch(SessionGateway gateway, Channel channel, Runnable onReached) {
         this.gateway = gateway;
         this.channel = channel;
         this.onReached = onReached;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.ClientGateway;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.model.Command;
 import io.paxos.model.SessionId;
 import io.paxos.transport.netty.internal.guard.MemoryAccount;
@@ -17,13 +17,13 @@ final class CommandIntake {
     /** A batch normally goes to the node at the end of a socket read. At this size, it goes at once. */
     private static final int BATCH_BYTES = 1 << 20;
 
-    private final ClientGateway gateway;
+    private final SessionGateway gateway;
     private List<Command> batch = new ArrayList<>();
     private long batchBytes;
     private boolean refused;
     private int pauseMillis = EndpointLimits.RETRY_MILLIS_MIN;
 
-    CommandIntake(ClientGateway gateway) {
+    CommandIntake(SessionGateway gateway) {
         this.gateway = gateway;
     }
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.ClientGateway;
-import io.paxos.HostGateway;
 import io.paxos.LogReader;
 import io.paxos.internal.base.ClassPreloader;
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.session.SessionTable;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class EndpointContext {
 
     /** The node, or group 0 of the host. */
-    public final ClientGateway gateway;
+    public final SessionGateway gateway;
 
     public final EndpointLimits limits;
     private final Map<NodeId, Address> addresses;
@@ -57,15 +57,15 @@ public final class EndpointContext {
     /**
      * Creates the state of an endpoint.
      *
-     * @param gateway the node, or the host's {@link HostGateway#placement}
+     * @param gateway the node, or the host's {@link GroupGateways#placement}
      * @param host null in a cluster with one log
      * @param addresses where clients reach each node; used if the replicated log has no such address for the node
      * @param logReads whether clients may read the log
      * @param guard null to serve every client
      */
     public EndpointContext(
-            ClientGateway gateway,
-            @Nullable HostGateway host,
+            SessionGateway gateway,
+            @Nullable GroupGateways host,
             EndpointLimits limits,
             Map<NodeId, Address> addresses,
             RateLimitedLog warnings,
@@ -93,7 +93,7 @@ public final class EndpointContext {
     }
 
     /** Returns the node's log, or null if the endpoint does not serve it. */
-    synchronized @Nullable ServedLog newLog(ClientGateway replica) {
+    synchronized @Nullable ServedLog newLog(SessionGateway replica) {
         LogReader reader = logReads ? replica.logReader().orElse(null) : null;
         if (reader == null) {
             return null;
@@ -104,7 +104,7 @@ public final class EndpointContext {
         return new ServedLog(reader, pages);
     }
 
-    SessionQuota newQuota(ClientGateway replica) {
+    SessionQuota newQuota(SessionGateway replica) {
         int sessionsMax = guard == null ? SessionQuota.SESSIONS_DEFAULT : guard.userSessionsMax;
         return new SessionQuota(
                 replica::sessionCensus, sessionsMax, SessionTable.CLIENT_SESSIONS_MAX, System::nanoTime);
@@ -197,11 +197,11 @@ public final class EndpointContext {
         return addresses.getOrDefault(gateway.node(), fallback);
     }
 
-    int readsMax(ClientGateway replica) {
+    int readsMax(SessionGateway replica) {
         return Math.min(limits.readsMax(), replica.readsMax());
     }
 
-    int commandBytesMax(ClientGateway replica) {
+    int commandBytesMax(SessionGateway replica) {
         return Math.max(1, Math.min(replica.commandBytesMax(), FramePacker.commandBytesMax(limits.frameBytesMax())));
     }
 

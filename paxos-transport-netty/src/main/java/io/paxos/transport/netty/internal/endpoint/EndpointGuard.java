@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.ClientGateway;
-import io.paxos.EndpointStatus;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.facade.EndpointStatus;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientLogin;
 import io.paxos.transport.netty.ClientRight;
@@ -38,7 +38,7 @@ public final class EndpointGuard implements EndpointStatus {
 
     /** Creates no thread yet. */
     public EndpointGuard(
-            ClientGuard guard, @Nullable GroupGuard groupGuard, ClientGateway gateway, int userSessionsMax) {
+            ClientGuard guard, @Nullable GroupGuard groupGuard, SessionGateway gateway, int userSessionsMax) {
         this.guard = guard;
         this.groupGuard = groupGuard;
         this.userSessionsMax = userSessionsMax;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.ClientGateway;
-import io.paxos.ReadReceiver;
 import io.paxos.ReadRefusal;
+import io.paxos.internal.facade.ReadReceiver;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.transport.netty.internal.guard.MemoryAccount;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadRequest;
@@ -50,7 +50,7 @@ final class EndpointReads {
         }
     }
 
-    private final ClientGateway gateway;
+    private final SessionGateway gateway;
     private final MemoryAccount memory;
     private final Consumer<GroupResult> listener;
     private final ArrayDeque<ReadRequest> deferred = new ArrayDeque<>();
@@ -65,7 +65,7 @@ final class EndpointReads {
      *
      * @param listener receives the result of each group, on a thread of the node
      */
-    EndpointReads(ClientGateway gateway, MemoryAccount memory, Consumer<GroupResult> listener) {
+    EndpointReads(SessionGateway gateway, MemoryAccount memory, Consumer<GroupResult> listener) {
         this.gateway = gateway;
         this.memory = memory;
         this.listener = listener;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.EndpointStatus;
+import io.paxos.internal.facade.EndpointStatus;
 import io.paxos.model.NodeId;
 import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.internal.connect.Address;

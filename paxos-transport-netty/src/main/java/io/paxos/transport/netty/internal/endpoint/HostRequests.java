@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.ClientGateway;
 import io.paxos.internal.base.jvm.Pass;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
@@ -135,7 +135,7 @@ final class HostRequests implements ConnectionRequests {
         }
         if (!endIfNotServing(group)) {
             EndpointContext endpoint = connection.endpoint;
-            ClientGateway gateway = replica.gateway;
+            SessionGateway gateway = replica.gateway;
             NodeId leader = gateway.leader().orElse(NodeId.NONE);
             connection.send(
                     number,

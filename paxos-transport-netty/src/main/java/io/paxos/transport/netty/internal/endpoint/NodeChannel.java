@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.ClientGateway;
 import io.paxos.internal.facade.ReleaseQuery;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ final class NodeChannel {
         return group != 0;
     }
 
-    ClientGateway gateway() {
+    SessionGateway gateway() {
         return node.gateway;
     }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.ClientGateway;
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
-import io.paxos.HostGateway;
 import io.paxos.HostLayout;
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.session.SessionUser;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -37,7 +37,7 @@ final class ServedHost {
 
     private record CachedRoutes(ClusterLayout layout, List<HostRoute> hosts, List<GroupRoute> groups) {}
 
-    private final HostGateway host;
+    private final GroupGateways host;
     private final EndpointContext endpoint;
     private volatile @Nullable CachedRoutes cachedRoutes;
 
@@ -46,7 +46,7 @@ final class ServedHost {
 
     private final Map<SessionUser, SessionEstimate> estimates = new HashMap<>();
 
-    ServedHost(HostGateway host, EndpointContext endpoint) {
+    ServedHost(GroupGateways host, EndpointContext endpoint) {
         this.host = host;
         this.endpoint = endpoint;
     }
@@ -56,7 +56,7 @@ final class ServedHost {
         return serve(group, host.group(group).orElse(null));
     }
 
-    private @Nullable ServedNode serve(int group, @Nullable ClientGateway gateway) {
+    private @Nullable ServedNode serve(int group, @Nullable SessionGateway gateway) {
         if (gateway == null) {
             return null;
         }
@@ -110,7 +110,7 @@ final class ServedHost {
     }
 
     Optional<String> clientAddress(NodeId node) {
-        return host.layout().host(node).map(layout -> layout.addresses().get(HostGateway.CLIENT_SERVICE));
+        return host.layout().host(node).map(layout -> layout.addresses().get(GroupGateways.CLIENT_SERVICE));
     }
 
     /** Returns the routes for a client that has the given revision. */
@@ -137,7 +137,7 @@ final class ServedHost {
     }
 
     private HostRoute routeOf(HostLayout layout) {
-        Optional<String> advertised = Optional.ofNullable(layout.addresses().get(HostGateway.CLIENT_SERVICE));
+        Optional<String> advertised = Optional.ofNullable(layout.addresses().get(GroupGateways.CLIENT_SERVICE));
         return new HostRoute(layout.node(), endpoint.addressOf(layout.node(), advertised));
     }
 
@@ -192,7 +192,7 @@ final class ServedHost {
         return host.hasTransactions();
     }
 
-    /** See {@link HostGateway#prepareTransactions}. */
+    /** See {@link GroupGateways#prepareTransactions}. */
     CompletableFuture<Optional<String>> prepareTransactions() {
         return host.prepareTransactions(PREPARATION_TIMEOUT);
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.ClientGateway;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.session.SessionUser;
 import io.paxos.model.SessionId;
 import java.util.Set;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A node whose log the endpoint serves: its only node, or one start of a host's replica. Thread-safe. */
 final class ServedNode {
-    final ClientGateway gateway;
+    final SessionGateway gateway;
 
     /** The log, or null if clients may not read it. */
     final @Nullable ServedLog log;
@@ -24,7 +24,7 @@ final class ServedNode {
         boolean reserve(SessionUser user, SessionId session);
     }
 
-    ServedNode(ClientGateway gateway, @Nullable ServedLog log, Quota quota) {
+    ServedNode(SessionGateway gateway, @Nullable ServedLog log, Quota quota) {
         this.gateway = gateway;
         this.log = log;
         this.quota = quota;

@@ -5,8 +5,10 @@ import static io.paxos.transport.netty.internal.operator.MemberListing.ABSENT;
 
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
-import io.paxos.GroupSplit;
 import io.paxos.PaxosHost;
+import io.paxos.internal.facade.host.GroupSplit;
+import io.paxos.internal.facade.host.HostMetrics;
+import io.paxos.internal.facade.host.PlacementLayout;
 import io.paxos.transport.netty.internal.report.GroupRates;
 import io.paxos.transport.netty.internal.report.InfoParser;
 import java.util.ArrayList;
@@ -37,13 +39,17 @@ public final class GroupLoads {
         host.runningGroups().forEach(own -> rates.commandsPerSecond(own.node())
                 .ifPresent(rate -> loads.put(own.number(), Long.toString(Math.round(rate)))));
         Map<Integer, GroupSplit> splits = new HashMap<>();
-        layout.splits().stream().filter(GroupSplit::isInProgress).forEach(split -> splits.put(split.parent(), split));
+        PlacementLayout.of(layout).splits().stream()
+                .filter(GroupSplit::isInProgress)
+                .forEach(split -> splits.put(split.parent(), split));
         Map<Integer, Long> sizes = new HashMap<>();
         Map<String, String> notes = new LinkedHashMap<>();
         List<Map<String, String>> rows = new ArrayList<>();
         for (Map<String, String> known : groups.members()) {
             int number = Integer.parseInt(known.get("group"));
-            long bytes = host.metrics().stateBytes(number).orElseGet(() -> layout.reportedStateBytes(number));
+            long bytes = HostMetrics.of(host.metrics())
+                    .stateBytes(number)
+                    .orElseGet(() -> layout.reportedStateBytes(number));
             sizes.put(number, bytes);
             Optional<GroupSplit> split = Optional.ofNullable(splits.get(number));
             Map<String, String> row = new LinkedHashMap<>(known);

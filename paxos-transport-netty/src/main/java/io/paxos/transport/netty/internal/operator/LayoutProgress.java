@@ -7,6 +7,7 @@ import io.paxos.HostLayout;
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.PaxosHost;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.host.placement.FailedReplicas;
 import io.paxos.internal.model.GroupName;
 import io.paxos.model.NodeId;
@@ -32,7 +33,8 @@ record LayoutProgress(
     private static final int GROUPS_NAMED_MAX = 10;
 
     static LayoutProgress of(PaxosHost<?> host) {
-        MembershipStatus membership = host.placementNode().status().membership();
+        MembershipStatus membership =
+                RunningServers.of(host).placementNode().status().membership();
         Set<NodeId> members = membership.complete()
                 ? membership.members().stream().map(MemberStatus::node).collect(Collectors.toSet())
                 : Set.of();

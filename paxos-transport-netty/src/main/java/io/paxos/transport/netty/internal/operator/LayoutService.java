@@ -8,6 +8,8 @@ import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.internal.base.jvm.Futures;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.report.GroupRates;
 import io.paxos.transport.netty.internal.report.LayoutReport;
@@ -65,7 +67,8 @@ public final class LayoutService {
     /** Lists the hosts, like {@link MemberService#list}. */
     public CompletableFuture<Optional<MemberListing>> listHosts() {
         return list(listings -> {
-            MembershipStatus members = host.placementNode().status().membership();
+            MembershipStatus members =
+                    RunningServers.of(host).placementNode().status().membership();
             return listings.hosts(node -> members.member(node)
                     .flatMap(MemberStatus::address)
                     .or(() -> Optional.ofNullable(configuredAddresses.get(node))));
@@ -140,7 +143,7 @@ public final class LayoutService {
 
     private MemberReply progressOf(LayoutGoal.Stored goal) {
         if (host.runningGroups().stream()
-                .anyMatch(group -> group.node().status().isRetentionLocal())) {
+                .anyMatch(group -> DetailedStatus.of(group.node().status()).isRetentionLocal())) {
             isRetentionLocal = true;
         }
         MemberReply reply =
@@ -168,7 +171,7 @@ public final class LayoutService {
     }
 
     private boolean isRemoved() {
-        return host.placementNode().status().role() == NodeStatus.Role.REMOVED;
+        return RunningServers.of(host).placementNode().status().role() == NodeStatus.Role.REMOVED;
     }
 
     private MemberReply replyTo(Throwable thrown) {
@@ -207,7 +210,8 @@ public final class LayoutService {
 
     /** Waits until the layout includes every goal that any host has stored. The result is false without a quorum. */
     private CompletableFuture<Boolean> catchUp() {
-        return host.placementNode()
+        return RunningServers.of(host)
+                .placementNode()
                 .read(ReadLevel.LINEARIZABLE, () -> true, PLACEMENT_TIMEOUT)
                 .handle((read, failure) -> failure == null);
     }

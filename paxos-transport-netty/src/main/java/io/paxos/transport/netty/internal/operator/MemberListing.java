@@ -3,9 +3,9 @@ package io.paxos.transport.netty.internal.operator;
 
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
-import io.paxos.NodeStatus;
 import io.paxos.internal.base.LibraryVersion;
 import io.paxos.internal.base.TextTable;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
@@ -40,7 +40,7 @@ public record MemberListing(Map<String, String> summary, List<Map<String, String
      * @param confirmed whether a quorum has confirmed that the node is up to date
      * @param configured provides the addresses that the node has not learned
      */
-    static MemberListing of(NodeStatus status, boolean confirmed, Map<NodeId, String> configured) {
+    static MemberListing of(DetailedStatus status, boolean confirmed, Map<NodeId, String> configured) {
         MembershipStatus membership = status.membership();
         Map<String, String> summary = new LinkedHashMap<>();
         summary.put("version", Long.toString(membership.version()));

@@ -7,6 +7,8 @@ import io.paxos.MembershipStatus;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.internal.facade.PublicOutcomes;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.Collections;
@@ -50,7 +52,7 @@ public final class MemberService {
             NodeStatus status = node.status();
             return status.membership().version() == 0
                     ? Optional.empty()
-                    : Optional.of(MemberListing.of(status, confirmed, configuredAddresses));
+                    : Optional.of(MemberListing.of(DetailedStatus.of(status), confirmed, configuredAddresses));
         });
     }
 
@@ -77,10 +79,10 @@ public final class MemberService {
         }
         // Each attempt must first receive answers from the new voters. With a very short timeout, all would fail.
         Duration timeout = Collections.max(List.of(
-                request.timeoutOr(node.configuration().submitTimeout()),
-                node.configuration().electionTimeoutMax().multipliedBy(2)));
+                request.timeoutOr(RunningServers.of(node).configuration().submitTimeout()),
+                RunningServers.of(node).configuration().electionTimeoutMax().multipliedBy(2)));
         if (!change.equals(lastReportedChange.getAndSet(change))) {
-            LOG.info("{}: {} requests a {}", node.configuration().node(), client, change);
+            LOG.info("{}: {} requests a {}", node.node(), client, change);
         }
         return node.changeMembership(change, timeout).thenCompose(this::replyTo);
     }

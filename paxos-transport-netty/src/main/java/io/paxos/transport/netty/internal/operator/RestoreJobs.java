@@ -7,6 +7,7 @@ import io.paxos.GroupLayout;
 import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.RestoreReport;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -107,7 +108,10 @@ final class RestoreJobs {
                     && LayoutProgress.of(host).isServing(goal.group().getAsInt())) {
                 return MemberReply.invalid("group " + goal.group().getAsInt() + " still has a majority. A restore"
                         + " discards its writes since the backup; add --force to do that"
-                        + host.restoreRisk().map(risk -> ". " + risk).orElse(""));
+                        + RunningServers.of(host)
+                                .restoreRisk()
+                                .map(risk -> ". " + risk)
+                                .orElse(""));
             }
             groupBegins(goal.group().getAsInt());
             RestoreReport report = host.restoreGroup(group, goal.source(), this, HOSTS_TIMEOUT, goal.isForced());

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.internal.operator;
 
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.RunningServers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +45,8 @@ final class SnapshotJobs {
     }
 
     private CompletableFuture<MemberReply> start(LayoutGoal.SnapshotGroup goal) {
-        return host.wakeGroup(goal.group()).thenCompose(replica -> replica.map(running -> start(running.node(), goal))
+        return RunningServers.of(host).wakeGroup(goal.group()).thenCompose(replica -> replica.map(
+                        running -> start(running.node(), goal))
                 .orElseGet(() -> CompletableFuture.completedFuture(stale("its replica does not run"))));
     }
 

@@ -3,8 +3,10 @@ package io.paxos.transport.netty.internal.operator;
 
 import io.paxos.ClusterLayout;
 import io.paxos.GroupLayout;
-import io.paxos.GroupSplit;
 import io.paxos.PaxosHost;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.host.GroupSplit;
+import io.paxos.internal.facade.host.PlacementLayout;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -26,14 +28,14 @@ record SplitRequests(PaxosHost<?> host, Duration timeout) {
                 return refuse("CHECK needs AT with the first hash slot of the new group");
             }
             int boundary = one.boundary().orElseGet(() -> boundaryOf(one.group()));
-            return store(isCheck, () -> host.beginSplit(one.group(), boundary, timeout))
+            return store(isCheck, () -> RunningServers.of(host).beginSplit(one.group(), boundary, timeout))
                     .thenApply(stored -> () -> progressOf(one.group(), boundary));
         }
         if (goal instanceof LayoutGoal.SplitUntil until) {
             int owners = ownersIn(host.layout()).size();
             return !isCheck && owners > until.groups()
                     ? refuse("the cluster has " + owners + " groups, and groups do not merge")
-                    : store(isCheck, () -> host.beginSplits(until.groups(), timeout))
+                    : store(isCheck, () -> RunningServers.of(host).beginSplits(until.groups(), timeout))
                             .thenApply(stored -> () -> progressTowards(until.groups()));
         }
         int group = ((LayoutGoal.CancelSplit) goal).group();
@@ -53,7 +55,7 @@ record SplitRequests(PaxosHost<?> host, Duration timeout) {
     /** Returns the boundary of the split in progress, or the middle. The planner refuses an unknown group. */
     private int boundaryOf(int group) {
         ClusterLayout layout = host.layout();
-        return layout.splits().stream()
+        return PlacementLayout.of(layout).splits().stream()
                 .filter(split -> split.parent() == group && split.isInProgress())
                 .map(split -> split.hashSlots().first())
                 .findFirst()
@@ -63,7 +65,7 @@ record SplitRequests(PaxosHost<?> host, Duration timeout) {
 
     private MemberReply progressOf(int group, int boundary) {
         ClusterLayout layout = host.layout();
-        GroupSplit split = layout.splits().stream()
+        GroupSplit split = PlacementLayout.of(layout).splits().stream()
                 .filter(each -> each.parent() == group && each.hashSlots().first() == boundary)
                 .findFirst()
                 .orElse(null);
@@ -82,7 +84,7 @@ record SplitRequests(PaxosHost<?> host, Duration timeout) {
 
     private MemberReply progressTowards(int groups) {
         ClusterLayout layout = host.layout();
-        Optional<String> wait = layout.splitsInProgress().or(() -> layout.splits().stream()
+        Optional<String> wait = layout.splitsInProgress().or(() -> PlacementLayout.of(layout).splits().stream()
                 .flatMap(split -> split.progress().stream())
                 .findFirst());
         List<GroupLayout> owners = ownersIn(layout);

@@ -5,7 +5,8 @@ import io.paxos.ClusterLayout;
 import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.internal.base.LibraryVersion;
-import io.paxos.transaction.TransactionListing;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.routed.TransactionListing;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -47,7 +48,9 @@ public final class TransactionRequests {
                 host.node(),
                 MemberListing.yesOrNo(isConfirmed),
                 LibraryVersion.TEXT);
-        return (isConfirmed ? host.listTransactions(TIMEOUT) : CompletableFuture.completedFuture(nothing))
+        return (isConfirmed
+                        ? RunningServers.of(host).listTransactions(TIMEOUT)
+                        : CompletableFuture.completedFuture(nothing))
                 .exceptionally(failed -> nothing)
                 .thenApply(listing -> Optional.of(new MemberListing(summary, rowsOf(listing))));
     }
@@ -149,7 +152,8 @@ public final class TransactionRequests {
             return CompletableFuture.completedFuture(MemberReply.invalid("RESOLVE ends at once, and has no CHECK"));
         }
         try {
-            return host.resolveTransactions(goal.group(), goal.coordinator(), TIMEOUT)
+            return RunningServers.of(host)
+                    .resolveTransactions(goal.group(), goal.coordinator(), TIMEOUT)
                     .handle((count, failure) -> failure == null ? replyTo(goal, count) : replyTo(failure));
         } catch (IllegalArgumentException invalid) {
             return CompletableFuture.completedFuture(MemberReply.invalid(String.valueOf(invalid.getMessage())));

@@ -2,9 +2,11 @@
 package io.paxos.transport.netty.internal.report;
 
 import io.paxos.HostedGroup;
-import io.paxos.NodeCounts;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.DetailedStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -30,8 +32,8 @@ public final class GroupRates {
         older = newer;
         newer = new HashMap<>();
         for (HostedGroup<?> group : host.runningGroups()) {
-            if (!group.node().status().isLoading()) { // replayed commands are no load
-                newer.put(group.node(), group.node().counts());
+            if (!DetailedStatus.of(group.node().status()).isLoading()) { // replayed commands are no load
+                newer.put(group.node(), RunningServers.of(group.node()).counts());
             }
         }
     }
@@ -42,7 +44,7 @@ public final class GroupRates {
         if (before == null) {
             return OptionalDouble.empty();
         }
-        NodeCounts now = replica.counts();
+        NodeCounts now = RunningServers.of(replica).counts();
         return OptionalDouble.of(1e9
                 * (now.commandsApplied() - before.commandsApplied())
                 / Math.max(1, now.uptimeNanos() - before.uptimeNanos()));

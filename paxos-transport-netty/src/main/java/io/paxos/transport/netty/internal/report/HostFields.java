@@ -3,8 +3,9 @@ package io.paxos.transport.netty.internal.report;
 
 import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
-import io.paxos.HostMetrics;
 import io.paxos.PaxosHost;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.host.HostMetrics;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,8 +25,9 @@ public final class HostFields {
 
     /** Returns all fields of a host. The role, the members and the slots are those of group 0. */
     public static InfoWriter of(PaxosHost<?> host, ServerHealth health) {
-        HostMetrics metrics = host.metrics();
-        InfoWriter page = NodeFields.of(host.placementNode(), health, metrics.counts(), metrics.figures());
+        HostMetrics metrics = HostMetrics.of(host.metrics());
+        InfoWriter page =
+                NodeFields.of(RunningServers.of(host).placementNode(), health, metrics.counts(), metrics.figures());
         writeGroups(page, LayoutReport.of(host));
         NodeFields.writeReleases(
                 page,

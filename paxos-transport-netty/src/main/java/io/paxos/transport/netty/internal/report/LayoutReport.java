@@ -6,7 +6,7 @@ import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
-import io.paxos.internal.facade.ApiAccess;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.host.placement.FailedReplicas;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ public record LayoutReport(
                 .collect(Collectors.toUnmodifiableMap(
                         node -> node,
                         node -> new FailedReplicas(layout.failureCountOn(node), layout.failedGroupsOn(node))));
-        Set<Integer> dormant = ApiAccess.api().dormantGroupsOf(host);
+        Set<Integer> dormant = RunningServers.of(host).dormantGroups();
         return new LayoutReport(
                 host.node(),
                 layout.revision(),

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.report;
 
-import io.paxos.JournalFinding;
 import io.paxos.LearnerStatus;
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.Metric;
-import io.paxos.NodeConfiguration;
-import io.paxos.NodeCounts;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
-import io.paxos.SnapshotProgress;
 import io.paxos.internal.base.LibraryVersion;
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.node.CheckedConfiguration;
+import io.paxos.internal.facade.node.DetailedStatus;
+import io.paxos.internal.facade.node.JournalFinding;
+import io.paxos.internal.facade.node.SnapshotProgress;
 import io.paxos.model.NodeId;
 import io.paxos.transport.RestartHazard;
 import io.paxos.transport.Transport;
@@ -51,7 +53,8 @@ public final class NodeFields {
             writePaxos(page, null, health);
             return page;
         }
-        InfoWriter page = of(node, health, node.counts(), node.metrics().figures());
+        InfoWriter page = of(
+                node, health, RunningServers.of(node).counts(), node.metrics().figures());
         writeReleases(page, List.of(node.status()));
         return page;
     }
@@ -69,7 +72,7 @@ public final class NodeFields {
         page.field(
                 "agreed_release",
                 logs.stream()
-                        .filter(log -> !log.incarnation().isWitness())
+                        .filter(log -> !DetailedStatus.of(log).incarnation().isWitness())
                         .map(NodeStatus::agreedRelease)
                         .min(Integer::compare));
         page.parts("releases", byMember);
@@ -77,16 +80,16 @@ public final class NodeFields {
 
     static InfoWriter of(PaxosNode node, ServerHealth health, NodeCounts counts, List<Metric> figures) {
         InfoWriter page = new InfoWriter();
-        NodeStatus status = node.status();
-        NodeConfiguration configuration = node.configuration();
+        DetailedStatus status = DetailedStatus.of(node.status());
+        CheckedConfiguration configuration = RunningServers.of(node).configuration();
         page.field("library_version", LibraryVersion.TEXT);
         page.field("cluster", node.cluster());
         page.field("node", status.node());
         page.field(
                 "uptime_in_seconds",
-                TimeUnit.NANOSECONDS.toSeconds(node.counts().uptimeNanos()));
+                TimeUnit.NANOSECONDS.toSeconds(RunningServers.of(node).counts().uptimeNanos()));
         writePaxos(page, status, health);
-        writeRestartHazards(page, node.restartHazards());
+        writeRestartHazards(page, RunningServers.of(node).restartHazards());
         writeCounts(page, counts, figures);
         writeMembers(page, status);
         writeSnapshots(page, status);
@@ -99,7 +102,7 @@ public final class NodeFields {
     }
 
     /** Writes the role, the position in the log and the health. The status is null while the node starts. */
-    public static void writePaxos(InfoWriter page, @Nullable NodeStatus status, ServerHealth health) {
+    public static void writePaxos(InfoWriter page, @Nullable DetailedStatus status, ServerHealth health) {
         page.section("Paxos");
         if (status == null) {
             page.field("role", "starting");
@@ -125,7 +128,7 @@ public final class NodeFields {
         return hazard.name().toLowerCase(Locale.ROOT);
     }
 
-    private static void writeStatus(InfoWriter page, NodeStatus status) {
+    private static void writeStatus(InfoWriter page, DetailedStatus status) {
         page.field("role", status.role().name().toLowerCase(Locale.ROOT));
         page.field("leader", status.leader());
         page.field("leader_ballot", status.leaderBallot());
@@ -152,7 +155,7 @@ public final class NodeFields {
     }
 
     /** Writes the membership, and the progress of each member. */
-    public static void writeMembers(InfoWriter page, NodeStatus status) {
+    public static void writeMembers(InfoWriter page, DetailedStatus status) {
         writeMembership(page, status.membership());
         writeLearners(page, status.learners());
     }
@@ -217,7 +220,7 @@ public final class NodeFields {
     }
 
     /** Writes the start of the log, and the state of the snapshots. */
-    public static void writeSnapshots(InfoWriter page, NodeStatus status) {
+    public static void writeSnapshots(InfoWriter page, DetailedStatus status) {
         page.section("Snapshots");
         page.field("floor_slot", status.floor());
         page.field("snapshot_slot", status.snapshotSlot());
@@ -230,8 +233,8 @@ public final class NodeFields {
     }
 
     /** Writes the free space, and any damage. */
-    public static void writeDisk(InfoWriter page, PaxosNode node, NodeStatus status) {
-        page.field("disk_free_bytes", boxed(node.diskFreeBytes()));
+    public static void writeDisk(InfoWriter page, PaxosNode node, DetailedStatus status) {
+        page.field("disk_free_bytes", boxed(RunningServers.of(node).diskFreeBytes()));
         writeDamage(page, status.journalDamage());
     }
 
@@ -263,7 +266,7 @@ public final class NodeFields {
     public static void writePeers(
             InfoWriter page,
             NodeId self,
-            @Nullable NodeStatus status,
+            @Nullable DetailedStatus status,
             Map<NodeId, String> configured,
             Transport transport) {
         page.section("Peers");
@@ -283,7 +286,7 @@ public final class NodeFields {
         });
     }
 
-    private static Map<NodeId, String> addresses(@Nullable NodeStatus status, Map<NodeId, String> configured) {
+    private static Map<NodeId, String> addresses(@Nullable DetailedStatus status, Map<NodeId, String> configured) {
         if (status == null || status.membership().version() == 0) {
             return configured;
         }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.report;
 
-import static io.paxos.internal.facade.ApiAccess.api;
-
 import io.paxos.NodeHealth;
 import io.paxos.PaxosServer;
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.ProblemCode;
+import io.paxos.internal.facade.HealthReport;
+import io.paxos.internal.facade.RunningServers;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,8 @@ public record ServerHealth(boolean live, boolean ready, List<Problem> problems) 
             return starting("this node is reading its snapshot and log");
         }
         NodeHealth health = server.health();
-        return new ServerHealth(health.isLive(), health.isReady(), api().problemsOf(health));
+        return new ServerHealth(
+                health.isLive(), health.isReady(), HealthReport.of(health).problems());
     }
 
     public static ServerHealth starting(String reason) {
@@ -52,7 +53,7 @@ public record ServerHealth(boolean live, boolean ready, List<Problem> problems) 
 
     /** Returns this health as a deployment must see it. It is ready only if the server adds fault tolerance too. */
     public ServerHealth forAdmission(PaxosServer server) {
-        return adding(api().probesOf(server).admissionObstacles(), List.of());
+        return adding(RunningServers.of(server).probes().admissionObstacles(), List.of());
     }
 
     private ServerHealth adding(List<Problem> obstacles, List<Problem> warnings) {

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.ClientGateway;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.client.FakeCluster;
@@ -184,7 +184,7 @@ class ChangingClusterTest {
         }
     }
 
-    private NettyClientEndpoint serve(ClientGateway node, int at) throws IOException {
+    private NettyClientEndpoint serve(SessionGateway node, int at) throws IOException {
         NettyClientEndpoint endpoint =
                 NettyClientEndpoint.on(HOST, at).gateway(node).start();
         endpoints.add(endpoint);

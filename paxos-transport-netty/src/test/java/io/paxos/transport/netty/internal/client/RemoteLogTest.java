@@ -17,6 +17,8 @@ import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
+import io.paxos.internal.facade.SessionGateway;
+import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -190,8 +192,11 @@ class RemoteLogTest {
         }
         reader.first().join(); // the nodes now have the fetches
         List<PaxosNode> followers = cluster.followers();
-        endpoints.get(followers.get(0).clients().node().number()).close();
-        proxies.get(followers.get(1).clients().node().number()).hold(true);
+        endpoints
+                .get(SessionGateway.of(followers.get(0).clients()).node().number())
+                .close();
+        proxies.get(SessionGateway.of(followers.get(1).clients()).node().number())
+                .hold(true);
 
         write(1, 4);
         pages.forEach(page -> assertEquals(List.of(1), numbersOf(page.join())));
@@ -373,7 +378,9 @@ class RemoteLogTest {
             assertEquals(
                     expected, failureOf(OtherLogException.class, reader.first()).getMessage());
             node.reader().hold("marker", Position.FIRST).join();
-            other.await("only the marker", () -> node.status().holds().equals(List.of("marker")));
+            other.await(
+                    "only the marker",
+                    () -> DetailedStatus.of(node.status()).holds().equals(List.of("marker")));
         }
     }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.paxos.ReadLevel;
-import io.paxos.ReadReceiver;
+import io.paxos.internal.facade.ReadReceiver;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.session.SessionReceiver;
 import io.paxos.internal.session.SessionResult;

@@ -9,7 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.paxos.ClientGateway;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
@@ -27,11 +27,11 @@ final class EmbeddedClient implements AutoCloseable {
     private final ClientMessage.Welcome welcome;
     private final EndpointContext context;
 
-    EmbeddedClient(ClientGateway node, EndpointLimits limits) {
+    EmbeddedClient(SessionGateway node, EndpointLimits limits) {
         this(node, limits, ClientCodec.VERSION_MAX);
     }
 
-    EmbeddedClient(ClientGateway node, EndpointLimits limits, int versionMax) {
+    EmbeddedClient(SessionGateway node, EndpointLimits limits, int versionMax) {
         this(newEndpoint(node, limits), versionMax, 1 << 16);
     }
 
@@ -47,7 +47,7 @@ final class EmbeddedClient implements AutoCloseable {
         welcome = assertInstanceOf(ClientMessage.Welcome.class, said.get(said.size() - 1));
     }
 
-    static EndpointContext newEndpoint(ClientGateway node, EndpointLimits limits) {
+    static EndpointContext newEndpoint(SessionGateway node, EndpointLimits limits) {
         RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(EmbeddedClient.class), System::nanoTime);
         return new EndpointContext(node, null, limits, Map.of(), warnings, true, null);
     }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.ReadLevel;
-import io.paxos.ReadReceiver;
 import io.paxos.ReadRefusal;
+import io.paxos.internal.facade.ReadReceiver;
 import io.paxos.internal.session.SessionReceiver;
 import io.paxos.internal.session.SessionResult;
 import io.paxos.model.Position;

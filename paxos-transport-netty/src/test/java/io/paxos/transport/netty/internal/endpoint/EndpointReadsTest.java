@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.paxos.ReadLevel;
-import io.paxos.ReadReceiver;
 import io.paxos.ReadRefusal;
+import io.paxos.internal.facade.ReadReceiver;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadRequest;

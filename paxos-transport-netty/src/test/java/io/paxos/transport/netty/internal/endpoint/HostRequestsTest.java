@@ -4,12 +4,12 @@ package io.paxos.transport.netty.internal.endpoint;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.ClientGateway;
 import io.paxos.ClusterLayout;
-import io.paxos.EndpointStatus;
-import io.paxos.HostGateway;
 import io.paxos.ReadLevel;
-import io.paxos.ReadReceiver;
+import io.paxos.internal.facade.EndpointStatus;
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.ReadReceiver;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.session.SessionReceiver;
 import io.paxos.internal.session.SessionResult;
@@ -96,19 +96,19 @@ class HostRequestsTest {
         }
     }
 
-    private final class Host implements HostGateway {
+    private final class Host implements GroupGateways {
         @Override
-        public Optional<ClientGateway> group(int number) {
+        public Optional<SessionGateway> group(int number) {
             return Optional.ofNullable(replicas.get(number));
         }
 
         @Override
-        public void runAtEnd(int group, ClientGateway replica, Runnable action) {
+        public void runAtEnd(int group, SessionGateway replica, Runnable action) {
             ((Replica) replica).atEnd = action;
         }
 
         @Override
-        public ClientGateway placement() {
+        public SessionGateway placement() {
             throw new UnsupportedOperationException();
         }
 

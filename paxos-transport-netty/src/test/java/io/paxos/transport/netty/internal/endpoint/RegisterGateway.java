@@ -2,8 +2,8 @@
 package io.paxos.transport.netty.internal.endpoint;
 
 import io.paxos.ReadLevel;
-import io.paxos.ReadReceiver;
 import io.paxos.ReadRefusal;
+import io.paxos.internal.facade.ReadReceiver;
 import io.paxos.model.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

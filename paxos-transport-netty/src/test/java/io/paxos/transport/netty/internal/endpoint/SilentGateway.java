@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
-import io.paxos.ClientGateway;
 import io.paxos.ReadLevel;
-import io.paxos.ReadReceiver;
+import io.paxos.internal.facade.ReadReceiver;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.session.SessionReceiver;
 import io.paxos.model.ClusterId;
@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A gateway that accepts every request and never answers. */
-public class SilentGateway implements ClientGateway {
+public class SilentGateway implements SessionGateway {
 
     @Override
     public ClusterId cluster() {

@@ -34,7 +34,7 @@ class MemberServiceTest {
         try (TestCluster<GatedMachine> cluster = TestCluster.of(3, GatedMachine::new)) {
             PaxosNode leader = cluster.leader();
             PaxosNode leaving = cluster.followers().get(0);
-            String removal = "remove " + leaving.configuration().node() + " BASE 1";
+            String removal = "remove " + leaving.node() + " BASE 1";
             CompletableFuture<Boolean> gate = new CompletableFuture<>();
             cluster.machine(leaving).gate = gate;
             try {

@@ -3,7 +3,7 @@ package io.paxos.transport.netty.internal.client.route;
 
 import io.paxos.internal.host.placement.KeyRanges;
 import io.paxos.transport.netty.client.RemoteReadException;
-import io.paxos.transport.netty.internal.client.ClientFailures;
+import io.paxos.transport.netty.internal.client.ReadFailures;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Routes;
 import io.paxos.transport.netty.internal.wire.GroupRoute;
 import io.paxos.transport.netty.internal.wire.HostRoute;
@@ -56,7 +56,7 @@ public final class RouteTable {
     public int requireOwnerOf(int hashSlot) {
         int owner = ownerOf(hashSlot);
         if (owner == 0) {
-            throw ClientFailures.readDenied(NO_KEYS);
+            throw ReadFailures.denied(NO_KEYS);
         }
         return owner;
     }

@@ -21,8 +21,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Accounts;
-import io.paxos.ClientGateway;
 import io.paxos.Outcome;
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.group.exchange.ExchangeCodec;
 import io.paxos.internal.group.exchange.ExchangeCommand;
 import io.paxos.internal.group.exchange.ExchangeCommand.Part;
@@ -267,10 +268,11 @@ class ClientTransactionsTest {
         CompletableFuture<Outcome> later = client.execute(add(ANN, 1));
         assertRefused(Reason.UNAVAILABLE, "start or upgrade [n3]", outcome);
         assertEquals(2, Accounts.balanceIn(later.join().resultOrThrow()));
-        ClientGateway replica = hosts.host(1).clients().group(1).orElseThrow();
+        SessionGateway replica =
+                GroupGateways.of(hosts.host(1).clients()).group(1).orElseThrow();
         List<Command> direct = List.of(transaction(2, new Part(1, List.of(get(ANN)))));
         assertThrows(IllegalArgumentException.class, () -> replica.submit(direct));
-        assertFalse(hosts.host(1).clients().hasTransactions());
+        assertFalse(GroupGateways.of(hosts.host(1).clients()).hasTransactions());
 
         hosts.start(3);
         hosts.await("the transaction is committed", () -> first.commit().join().isCommitted());
@@ -312,7 +314,7 @@ class ClientTransactionsTest {
         PaxosClient one = connect(builder -> builder.login("one", ""));
 
         assertRefused(Reason.INVALID, denial, deposit(one, 5, 5).commit());
-        assertFalse(hosts.host(1).clients().hasTransactions());
+        assertFalse(GroupGateways.of(hosts.host(1).clients()).hasTransactions());
         assertEquals(List.of(0L), balancesIn(one.transaction().add(get(ANN)).commit()));
         assertEquals(
                 List.of(1L, 2L),

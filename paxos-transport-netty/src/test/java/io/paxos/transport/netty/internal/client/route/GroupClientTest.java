@@ -75,7 +75,7 @@ class GroupClientTest {
 
     private static int newGroup() {
         int group = LAST_GROUP.incrementAndGet();
-        hosts.host(1).createGroup(group, TIMEOUT).join();
+        hosts.host(1).createGroupIfAbsent(group, TIMEOUT).join();
         return group;
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transaction;
+package io.paxos.internal.facade.routed;
 
 import java.time.Duration;
 import java.util.Collections;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.internal.facade.node;
 
+import io.paxos.NodeStatus;
 import io.paxos.internal.journal.JournalDamage;
 import io.paxos.internal.model.SlotRange;
 import java.util.ArrayList;

@@ -41,8 +41,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The validated, immutable settings of a node. {@link #toString()} prints all of them. */
-public final class NodeConfiguration {
+/** Checks the settings of a {@link NodeBuilder}, and derives the missing ones. */
+final class NodeSetup {
     /** A restart may have to apply this much log again, so a store is flushed more often than a snapshot is taken. */
     private static final long FLUSH_EVERY_BYTES = 16 << 20;
 
@@ -53,11 +53,7 @@ public final class NodeConfiguration {
 
     private static final Duration INTERVAL_MAX = Duration.ofHours(1);
 
-    private final CheckedConfiguration checked;
-
-    NodeConfiguration(CheckedConfiguration checked) {
-        this.checked = checked;
-    }
+    private NodeSetup() {}
 
     /** @throws IllegalArgumentException if a setting is missing or invalid */
     static CheckedConfiguration check(NodeBuilder builder) {
@@ -174,11 +170,6 @@ public final class NodeConfiguration {
     private static StateMachine stateMachineOf(NodeBuilder builder) {
         checkArgument(!builder.witnessDropsLog || builder.witness, "witnessDropsLog: it needs witness(true)");
         return builder.witness ? new WitnessMachine() : requirePresent("stateMachine", builder.stateMachine);
-    }
-
-    /** See {@link NodeBuilder#witness}. */
-    public boolean isWitness() {
-        return checked.isWitness();
     }
 
     private static SnapshotOptions snapshots(NodeBuilder builder, ProtocolLimits limits) {
@@ -356,60 +347,5 @@ public final class NodeConfiguration {
             throw new IllegalArgumentException(field + ": missing; call " + field + "(…) on the builder");
         }
         return value;
-    }
-
-    public ClusterId cluster() {
-        return checked.cluster();
-    }
-
-    public NodeId node() {
-        return checked.node();
-    }
-
-    /** Returns the voters that are configured for the cluster's first start, in ascending order. */
-    public List<NodeId> voters() {
-        return checked.voters();
-    }
-
-    /** Returns the learners that are configured for the cluster's first start, in ascending order. */
-    public List<NodeId> learners() {
-        return checked.settings().plan().learners();
-    }
-
-    /** Returns the nodes of {@link NodeBuilder#localReaders}. */
-    public List<NodeId> localReaders() {
-        return checked.localReaders();
-    }
-
-    public QuorumSystem quorums() {
-        return checked.settings().plan().quorums();
-    }
-
-    public Path directory() {
-        return checked.directory();
-    }
-
-    public Duration submitTimeout() {
-        return checked.submitTimeout();
-    }
-
-    /** Returns the maximum size of a command in bytes, which is the size of a batch minus its headers. */
-    public int commandBytesMax() {
-        return checked.commandBytesMax();
-    }
-
-    /** Returns the upper bound of {@link NodeBuilder#electionTimeout}. */
-    public Duration electionTimeoutMax() {
-        return Duration.ofMillis(checked.settings().options().timing().electionTimeoutMaxMillis());
-    }
-
-    /** Returns the transport, for monitoring. Only the node may send through it, or close it. */
-    public Transport transport() {
-        return checked.transport();
-    }
-
-    @Override
-    public String toString() {
-        return checked.toString();
     }
 }

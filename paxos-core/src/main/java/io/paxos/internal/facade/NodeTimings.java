@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.internal.facade;
+
+import io.paxos.NodeStatus;
+import io.paxos.StateMachine;
 
 /**
- * Receives the measurements of a node, once per batch. Register it with {@link PaxosNode#observe}.
+ * Receives the measurements of a node, once per batch. Register it with {@code PaxosNode.observe}.
  *
  * <p>The node's own threads call the methods, several at a time. They must be thread-safe and must not block. If one
  * throws, the node logs a warning and removes the observer.

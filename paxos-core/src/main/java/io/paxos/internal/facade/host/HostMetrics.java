@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.internal.facade.host;
 
-import io.paxos.internal.facade.host.HostMetricSet;
+import io.paxos.Metric;
+import io.paxos.ServerMetrics;
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.NodeTimings;
+import io.paxos.internal.facade.OwnTypes;
+import io.paxos.internal.facade.ServerMeters;
+import io.paxos.internal.facade.node.NodeMetrics;
 import io.paxos.internal.facade.node.ScopedMetric;
 import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The gauges and counters of a {@link PaxosHost}. They have the names of {@link NodeMetrics}, and those of a replica
+ * The gauges and counters of a host. They have the names of {@link NodeMetrics}, and those of a replica
  * have the tag {@code group}. Durations, the network and the figures of the last minute are measured per host.
- * Groups beyond {@link HostBuilder#meteredGroupsMax} share one summary, whose tag is {@code other}. Thread-safe.
+ * Groups beyond {@code meteredGroupsMax} share one summary, whose tag is {@code other}. Thread-safe.
  */
-public final class HostMetrics implements ServerMetrics {
+public final class HostMetrics implements ServerMeters {
     private final HostMetricSet metrics;
 
     HostMetrics(HostMetricSet metrics) {
@@ -42,7 +48,7 @@ public final class HostMetrics implements ServerMetrics {
     }
 
     /**
-     * Returns the size of a replica's state, as {@link HostBuilder#stateBytesMax} measures it. Does not wake the group.
+     * Returns the size of a replica's state, as {@code stateBytesMax} measures it. Does not wake the group.
      *
      * @return empty if no loaded replica runs here, or if the size is that of a snapshot and there is none
      */
@@ -51,7 +57,7 @@ public final class HostMetrics implements ServerMetrics {
     }
 
     /**
-     * Passes the measurements of all replicas to the observer, as {@link PaxosNode#observe} does. The observer receives
+     * Passes the measurements of all replicas to the observer. The observer receives
      * {@link #counts} about once a second, on a thread that serves no commands.
      *
      * @return an action that removes the observer
@@ -59,5 +65,10 @@ public final class HostMetrics implements ServerMetrics {
     @Override
     public Runnable observe(NodeTimings timings) {
         return metrics.observe(timings);
+    }
+
+    /** Returns the library's own object. Throws an {@link IllegalArgumentException} for any other implementation. */
+    public static HostMetrics of(ServerMetrics metrics) {
+        return OwnTypes.require(HostMetrics.class, metrics, "metrics()");
     }
 }

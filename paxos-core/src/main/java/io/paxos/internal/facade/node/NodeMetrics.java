@@ -1,21 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.internal.facade.node;
 
-import io.paxos.internal.facade.node.LocalNode;
-import io.paxos.internal.facade.node.NodeMetricSet;
-import io.paxos.internal.facade.node.ScopedMetric;
+import io.paxos.Metric;
+import io.paxos.internal.facade.NodeCounts;
+import io.paxos.internal.facade.NodeTimings;
+import io.paxos.internal.facade.ServerMeters;
 import java.util.List;
 
 /**
- * The gauges and counters of a node. This class and {@link TimerMetric} define everything that Micrometer and JMX
- * show. Use them to connect another monitoring system. All values stay readable if the node hangs or stops.
+ * The gauges and counters of a node. This class and {@code TimerMetric} define everything that Micrometer and JMX
+ * show. All values stay readable if the node hangs or stops.
  * Thread-safe.
  */
-public final class NodeMetrics implements ServerMetrics {
-    private final LocalNode node;
+public final class NodeMetrics implements ServerMeters {
+    private final RunningNode node;
     private final NodeMetricSet metrics;
 
-    NodeMetrics(LocalNode node) {
+    NodeMetrics(RunningNode node) {
         this.node = node;
         this.metrics = new NodeMetricSet(node);
     }

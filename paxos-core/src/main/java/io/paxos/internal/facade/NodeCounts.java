@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.internal.facade;
+
+import io.paxos.StateMachine;
 
 /**
  * The totals of a node since its start. The commands are those that local callers and remote clients submitted through

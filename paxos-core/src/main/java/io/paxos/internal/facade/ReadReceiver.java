@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.internal.facade;
+
+import io.paxos.ReadRefusal;
 
 /**
  * Receives the answers to a remote client's queries. The node makes exactly one call per query, in order and one at a

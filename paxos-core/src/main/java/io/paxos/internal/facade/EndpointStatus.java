@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.internal.facade;
 
 import io.paxos.transport.RestartHazard;
 import java.time.Instant;
@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The state that a server for remote clients {@linkplain ClientGateway#register adds} to its node's health and metrics.
- * Any thread may call the methods, and they must not block.
+ * The state that a server for remote clients {@linkplain SessionGateway#register adds} to its node's health and
+ * metrics. Any thread may call the methods, and they must not block.
  */
 public interface EndpointStatus {
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.internal.facade.host;
 
+import io.paxos.ClusterLayout;
 import io.paxos.model.HashSlotRange;
 import java.util.Optional;
 

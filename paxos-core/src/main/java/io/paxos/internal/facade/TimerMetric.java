@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.internal.facade;
 
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +62,7 @@ public enum TimerMetric {
                 .toList();
     }
 
-    /** Returns an observer for {@link PaxosNode#observe} that passes each duration, in nanoseconds, to the recorder. */
+    /** Returns an observer for {@code PaxosNode.observe} that passes each duration, in nanoseconds, to the recorder. */
     public static NodeTimings observer(ObjLongConsumer<TimerMetric> recorder) {
         return new NodeTimings() {
             @Override
