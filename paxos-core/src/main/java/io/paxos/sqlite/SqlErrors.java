@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
+import io.paxos.internal.storage.StorageFailureException;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Set;
@@ -29,6 +30,9 @@ final class SqlErrors {
     /** SQLite's codes ERROR, TOOBIG, CONSTRAINT, MISMATCH and RANGE. */
     private static final Set<Integer> DATA_ERRORS = Set.of(SQLITE_ERROR, 18, 19, 20, 25);
 
+    /** SQLite's codes BUSY, LOCKED, NOMEM, IOERR and FULL. */
+    private static final Set<Integer> PASSING_ERRORS = Set.of(5, 6, 7, 10, 13);
+
     interface FileAction {
         void run() throws SQLException, IOException;
     }
@@ -40,7 +44,8 @@ final class SqlErrors {
         try {
             action.run();
         } catch (SQLException failed) {
-            throw new IOException(failed.getMessage(), failed);
+            throw new StorageFailureException(
+                    failed.getMessage(), failed, PASSING_ERRORS.contains(failed.getErrorCode()));
         }
     }
 

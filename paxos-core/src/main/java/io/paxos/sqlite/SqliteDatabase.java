@@ -3,6 +3,7 @@ package io.paxos.sqlite;
 
 import io.paxos.internal.base.ThrowingSupplier;
 import io.paxos.internal.storage.PortableFiles;
+import io.paxos.internal.storage.StorageFailureException;
 import io.paxos.internal.store.UnusableMark;
 import io.paxos.model.HashSlotRange;
 import java.io.IOException;
@@ -316,7 +317,7 @@ final class SqliteDatabase {
         long neededBytes = SPLIT_SPACE_FACTOR * (Long) Objects.requireNonNull(size);
         long freeBytes = Files.getFileStore(volume).getUsableSpace();
         if (freeBytes < neededBytes) {
-            throw new IOException("the volume of " + volume + " has " + freeBytes
+            throw StorageFailureException.noSpace("the volume of " + volume + " has " + freeBytes
                     + " free bytes, and a split of the database needs " + neededBytes);
         }
     }

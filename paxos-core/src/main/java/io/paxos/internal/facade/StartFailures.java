@@ -1,42 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade;
 
+import io.paxos.internal.base.jvm.PrivilegedPortException;
 import io.paxos.internal.journal.JournalException;
 import io.paxos.internal.snapshot.SnapshotException;
 import io.paxos.internal.storage.DirectoryLockedException;
 import io.paxos.internal.storage.FileInUseException;
 import io.paxos.internal.storage.ResourceShortageException;
+import io.paxos.internal.storage.StorageFailureException;
 import io.paxos.internal.storage.UnusableStateException;
+import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Tells a failed start that a restart can cure from one that needs an operator. */
+/** Decides whether a restart can cure a failed start. It never reads a message, which the system may translate. */
 public final class StartFailures {
     /** The exit code of a process that its supervisor should not restart. */
     public static final int EXIT_CODE = 4;
 
     private static final int CAUSES_MAX = 16;
 
-    /** The JDK and RocksDB report most errors of the operating system only as text. */
-    private static final Pattern LASTING_ERROR = Pattern.compile("Permission denied|Operation not permitted"
-            + "|Read-only file system|Not a directory|Is a directory|File name too long|levels of symbolic links"
-            // Windows, in English
-            + "|Access (is )?denied|[Ww]rite protected|privilege is not held|directory name is invalid"
-            + "|filename or extension is too long|volume label syntax is incorrect|cannot be resolved by the system");
-
-    private static final Pattern PASSING_ERROR = Pattern.compile("Input/output error|No space left|quota exceeded"
-            + "|free bytes|Too many open files|Cannot allocate memory|temporarily unavailable|Stale (NFS )?file handle"
-            // Windows, in English
-            + "|used by another process|locked a portion of the file|(Sharing|Lock) violation|user-mapped section"
-            + "|not enough space on the disk|[Dd]isk (is )?full|I/O device error|cyclic redundancy check"
-            + "|device is not ready|Insufficient system resources|Not enough (memory|storage|quota)"
-            + "|paging file is too small|network name is no longer available");
+    /** The limit of the common file systems. */
+    private static final int NAME_LENGTH_MAX = 255;
 
     private StartFailures() {}
 
@@ -62,8 +57,7 @@ public final class StartFailures {
         List<Throwable> chain = chainOf(failure);
         // Without a cause, no operation has failed that could succeed later.
         return chain.size() == 1
-                || (chain.stream().anyMatch(UnusableStateException.class::isInstance)
-                        && chain.stream().noneMatch(StartFailures::mayPass));
+                || (chain.stream().anyMatch(UnusableStateException.class::isInstance) && !mayPass(chain));
     }
 
     private static boolean isLastingCause(Throwable cause) {
@@ -79,17 +73,66 @@ public final class StartFailures {
         return cause instanceof AccessDeniedException
                 || cause instanceof NotDirectoryException
                 || cause instanceof FileAlreadyExistsException
-                || (cause.getCause() == null
-                        && LASTING_ERROR.matcher(cause.toString()).find());
+                || cause instanceof FileSystemLoopException
+                || cause instanceof PrivilegedPortException
+                || (cause instanceof FileSystemException failed && hasLastingObstacle(failed));
     }
 
-    private static boolean mayPass(Throwable cause) {
+    /** The JDK reports most errors only as text in the system's language. So this asks the file system again. */
+    private static boolean hasLastingObstacle(FileSystemException failed) {
+        if (failed.getFile() == null || failed instanceof NoSuchFileException) {
+            return false;
+        }
+        try {
+            return hasLastingObstacle(Path.of(failed.getFile()).toAbsolutePath());
+        } catch (InvalidPathException impossibleName) {
+            return true;
+        }
+    }
+
+    /** Returns whether a name is too long, an ancestor is no directory, or the place is read-only. */
+    private static boolean hasLastingObstacle(Path file) {
+        for (Path path = file; path != null; path = path.getParent()) {
+            if (String.valueOf(path.getFileName()).length() > NAME_LENGTH_MAX) {
+                return true;
+            }
+            if (Files.exists(path)) {
+                return !Files.isWritable(path) || (!path.equals(file) && !Files.isDirectory(path));
+            }
+            if (!path.equals(file) && !Files.notExists(path) && !hasFileAsAncestor(path)) {
+                return false; // The file system does not answer, for example after the loss of a mount.
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasFileAsAncestor(Path path) {
+        return Stream.iterate(path, Objects::nonNull, Path::getParent).anyMatch(Files::isRegularFile);
+    }
+
+    /** A store's own verdict comes first, because its native code also reports damage. */
+    private static boolean mayPass(List<Throwable> chain) {
+        for (Throwable cause : chain) {
+            if (cause instanceof StorageFailureException failed) {
+                return failed.mayPass();
+            }
+        }
+        return chain.stream().anyMatch(StartFailures::isPassingCause);
+    }
+
+    private static boolean isPassingCause(Throwable cause) {
         return cause instanceof ResourceShortageException
                 || cause instanceof DirectoryLockedException
                 || cause instanceof FileSystemException
                 || cause instanceof JournalException
                 || cause instanceof OutOfMemoryError
                 || (cause instanceof SnapshotException snapshot && snapshot.kind() == SnapshotException.Kind.FAILED)
-                || PASSING_ERROR.matcher(cause.toString()).find();
+                || isOfOperatingSystem(cause);
+    }
+
+    /** An error of a disk is a plain {@link IOException}, like a wrong format. But native code has created it. */
+    private static boolean isOfOperatingSystem(Throwable cause) {
+        StackTraceElement[] frames = cause.getStackTrace();
+        return frames.length > 0 && frames[0].isNativeMethod();
     }
 }

@@ -2,6 +2,7 @@
 package io.paxos.internal.snapshot;
 
 import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageFailureException;
 import io.paxos.internal.storage.StorageFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -113,7 +114,8 @@ final class SnapshotFile implements ChunkSource, Closeable {
     /** Throws if further writes could use up the space that the log needs. */
     void requireSpaceForLog() throws IOException {
         if (storage.isCopyOnWrite() && storage.usableBytes() < FREE_BYTES_MIN) {
-            throw new IOException("the last " + FREE_BYTES_MIN + " free bytes of the disk are kept for the log");
+            throw StorageFailureException.noSpace(
+                    "the last " + FREE_BYTES_MIN + " free bytes of the disk are kept for the log");
         }
     }
 

@@ -18,14 +18,11 @@ public final class LastingFailure extends OperatorException {
         super(message);
     }
 
-    /**
-     * See {@link StartFailures#hasLastingCause}. The text of any other {@link OperatorException} is no system error.
-     */
+    /** See {@link StartFailures#hasLastingCause}. */
     public static boolean isLasting(Exception failure) {
-        boolean isOwnText = failure instanceof OperatorException && failure.getCause() == null;
         if (failure instanceof NodeStartException start) {
             return start.needsOperator();
         }
-        return failure instanceof LastingFailure || (!isOwnText && StartFailures.hasLastingCause(failure));
+        return failure instanceof LastingFailure || StartFailures.hasLastingCause(failure);
     }
 }

@@ -46,13 +46,27 @@ public final class HeapUse {
         return false;
     }
 
-    /** Returns whether little is left even after a collection. It can stop all threads, so call it rarely. */
+    /** Returns whether little is left. It requests no collection, because that could stop all threads. */
     public static boolean isExhausted() {
-        if (usedPercent() <= 80) {
-            return false;
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        for (MemoryPoolMXBean pool : POOLS) {
+            MemoryUsage collected = pool.isUsageThresholdSupported() ? pool.getCollectionUsage() : null;
+            if (collected != null
+                    && isExhausted(POOLS.size() == 1 ? collected : pool.getUsage(), collected, heapBytes)) {
+                return true;
+            }
         }
-        System.gc();
-        return usedPercent() > 70;
+        return false;
+    }
+
+    /**
+     * Judges a pool for old objects. Its present use can be garbage, so its last collection must confirm that use. But
+     * G1 may not collect old objects before the heap is full. So a pool that nearly fills the heap counts too.
+     */
+    static boolean isExhausted(MemoryUsage present, MemoryUsage collected, long heapBytes) {
+        long bytesMax = present.getMax() > 0 ? present.getMax() : heapBytes;
+        return (present.getUsed() > 0.8 * bytesMax && collected.getUsed() > 0.7 * bytesMax)
+                || present.getUsed() > 0.85 * heapBytes;
     }
 
     /** Only the pools for old objects support a threshold. A single pool holds the young garbage too. */

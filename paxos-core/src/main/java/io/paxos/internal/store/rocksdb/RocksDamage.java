@@ -3,9 +3,12 @@ package io.paxos.internal.store.rocksdb;
 
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.internal.storage.PortableFiles;
+import io.paxos.internal.storage.StorageFailureException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -58,7 +61,28 @@ final class RocksDamage {
         }
     }
 
+    /**
+     * Returns the failure to open a closed store. RocksDB has one code for a failing disk, missing rights and files.
+     */
+    static IOException openFailure(RocksDBException cause, Path directory) {
+        File[] files = directory.toFile().listFiles();
+        boolean isAccessible = files != null
+                && Files.isWritable(directory)
+                && Stream.of(files).allMatch(File::canRead)
+                && Files.exists(directory.resolve("CURRENT"));
+        return new StorageFailureException("RocksDB: " + cause.getMessage(), cause, isAccessible && isOfDisk(cause));
+    }
+
+    static IOException failure(RocksDBException cause) {
+        return new StorageFailureException("RocksDB: " + cause.getMessage(), cause, isOfDisk(cause));
+    }
+
+    private static boolean isOfDisk(RocksDBException cause) {
+        return cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.IOError;
+    }
+
     private static IOException refusal(RocksDBException damage) {
-        return new IOException("the store is damaged, so replace it. RocksDB: " + damage.getMessage(), damage);
+        return new StorageFailureException(
+                "the store is damaged, so replace it. RocksDB: " + damage.getMessage(), damage, false);
     }
 }

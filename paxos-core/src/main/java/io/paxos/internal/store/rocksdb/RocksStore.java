@@ -94,7 +94,7 @@ public final class RocksStore {
                 RocksDB db = RocksDB.openReadOnly(settings.options, directory.toString())) {
             return db.get(row);
         } catch (RocksDBException failed) {
-            throw failure(failed);
+            throw RocksDamage.openFailure(failed, directory);
         }
     }
 
@@ -111,7 +111,7 @@ public final class RocksStore {
             }
             rows.status();
         } catch (RocksDBException failed) {
-            throw new IOException("RocksDB: " + failed.getMessage(), failed);
+            throw RocksDamage.openFailure(failed, directory);
         }
     }
 
@@ -125,7 +125,7 @@ public final class RocksStore {
             WriteOptions writes = new WriteOptions().setDisableWAL(true);
             handles = new Handles(settings, db, new ReadOptions(), writes, newCompactionOptions(), directory, damage);
         } catch (RocksDBException failed) {
-            throw failure(failed);
+            throw RocksDamage.openFailure(failed, directory);
         } finally {
             if (handles == null) {
                 settings.close();
@@ -370,7 +370,7 @@ public final class RocksStore {
         if (open != null) {
             open.damage.onFailure(cause);
         }
-        return new IOException("RocksDB: " + cause.getMessage(), cause);
+        return RocksDamage.failure(cause);
     }
 
     private UncheckedIOException uncheckedFailure(RocksDBException cause) {

@@ -19,6 +19,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.internal.base.jvm.PrivilegedPortException;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.EventLoops;
@@ -129,7 +130,7 @@ public final class KvListener implements AutoCloseable {
             throw new IOException(
                     "cannot listen for clients on " + address.getHostString() + ":" + address.getPort() + ": "
                             + describe(bindResult.cause(), address.getAddress()),
-                    bindResult.cause());
+                    PrivilegedPortException.classify(address.getPort(), bindResult.cause()));
         }
         serverChannels.add(bindResult.channel());
         return (InetSocketAddress) bindResult.channel().localAddress();

@@ -11,6 +11,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.paxos.internal.base.jvm.PrivilegedPortException;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.guard.OpenFiles;
 import java.io.IOException;
@@ -56,7 +57,9 @@ final class HttpListener implements AutoCloseable {
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bindResult.isSuccess()) {
-            throw new IOException(bindResult.cause().getMessage(), bindResult.cause());
+            throw new IOException(
+                    bindResult.cause().getMessage(),
+                    PrivilegedPortException.classify(address.getPort(), bindResult.cause()));
         }
         listening.add(bindResult.channel());
         return (InetSocketAddress) bindResult.channel().localAddress();

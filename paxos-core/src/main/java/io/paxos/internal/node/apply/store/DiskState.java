@@ -24,6 +24,7 @@ import io.paxos.internal.snapshot.WriteThrottle;
 import io.paxos.internal.storage.DirectoryTree;
 import io.paxos.internal.storage.IoFailures;
 import io.paxos.internal.storage.Storage;
+import io.paxos.internal.storage.StorageFailureException;
 import io.paxos.model.FoundingId;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -384,8 +385,8 @@ public final class DiskState {
     private static void requireSpace(long usableBytes, String directory, long bytes) throws IOException {
         long neededBytes = StoreArchive.withReserve(bytes);
         if (usableBytes != Storage.UNKNOWN_BYTES && usableBytes < neededBytes) {
-            throw new IOException("a copy of the store needs " + neededBytes + " free bytes in " + directory
-                    + ", which has " + usableBytes);
+            throw StorageFailureException.noSpace("a copy of the store needs " + neededBytes + " free bytes in "
+                    + directory + ", which has " + usableBytes);
         }
     }
 

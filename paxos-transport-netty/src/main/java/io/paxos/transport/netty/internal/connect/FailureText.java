@@ -3,6 +3,7 @@ package io.paxos.transport.netty.internal.connect;
 
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.paxos.internal.base.jvm.PrivilegedPortException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.UnknownHostException;
@@ -84,7 +85,8 @@ public final class FailureText {
                 NATIVE_PREFIX.matcher(String.valueOf(failure.getMessage())).find();
         return new IOException(
                 "cannot bind " + address + ": " + reason,
-                isNative ? new BindException(reason).initCause(failure) : failure);
+                PrivilegedPortException.classify(
+                        address.port(), isNative ? new BindException(reason).initCause(failure) : failure));
     }
 
     /** Returns the exception that a decoder threw, without Netty's wrapper. */
