@@ -45,7 +45,7 @@ public sealed interface MembershipOutcome {
         ALREADY_REMOVED,
         /** The edits cannot be applied to the membership that they are based on, or an address is malformed. */
         INVALID,
-        /** A member runs a library version that does not support membership changes. */
+        /** A future voter has an older release of the state machine than the cluster has agreed on. */
         UPGRADE_REQUIRED,
         /** No leader has answered. */
         NO_LEADER,

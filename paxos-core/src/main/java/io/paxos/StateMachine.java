@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.internal.facade.ReleaseProbe;
 import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.IOException;
@@ -196,7 +195,7 @@ public interface StateMachine {
      * @param agreedRelease the {@linkplain Entry#agreedRelease agreed release} of the captured state
      */
     default Snapshot snapshot(int agreedRelease) {
-        return ReleaseProbe.isActive() ? ReleaseProbe.SNAPSHOT : snapshot();
+        return snapshot();
     }
 
     /**

@@ -172,53 +172,7 @@ class DefaultReleaseTest {
         }
     }
 
-    /** Returns a transport that reports the frame version of library 0.4.0 for all connections of n3. */
-    private static Transport withOldLibraryOnNode3(InProcessNetwork network, int number) {
-        Transport transport = network.transport(new NodeId(number));
-        return (Transport) Proxy.newProxyInstance(
-                Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
-                    Object result = method.invoke(transport, arguments);
-                    boolean isOld = method.getName().equals("frameVersion")
-                            && (number == 3 || arguments[0].equals(new NodeId(3)));
-                    return isOld ? Math.min(5, (int) result) : result;
-                });
-    }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    @SuppressWarnings("try") // The other members only have to run.
-    void besideAnOldWitnessANewCommandPassesUnlessSnapshotsWouldLoseIt(boolean keepsOldFormat, @TempDir Path home) {
-        var network = new InProcessNetwork();
-        IntFunction<PaxosNode> start = number -> {
-            var machine = counter(2, entry -> 1);
-            NodeBuilder node = PaxosNode.builder()
-                    .cluster("shop")
-                    .node("n" + number)
-                    .voters("n1", "n2", "n3")
-                    .directory(home.resolve("n" + number))
-                    .formatIfEmpty(true)
-                    .transport(withOldLibraryOnNode3(network, number));
-            return number == 3
-                    ? node.witness(true).start()
-                    : node.stateMachine(keepsOldFormat ? machine.withSnapshotsBefore(2, Codec.LONG::encode) : machine)
-                            .start();
-        };
-        try (PaxosNode first = start.apply(1);
-                PaxosNode second = start.apply(2);
-                PaxosNode witness = start.apply(3)) {
-            first.awaitReady(WAIT);
-
-            Outcome outcome = first.execute(Codec.LONG.encode(2L), WAIT).join();
-
-            assertEquals(keepsOldFormat, outcome instanceof Outcome.Refused, outcome::toString);
-            assertEquals(
-                    keepsOldFormat,
-                    outcome.toString().contains("first upgrade the library on [n3]"),
-                    outcome::toString);
-            assertEquals(!keepsOldFormat, outcome instanceof Outcome.Done, outcome::toString);
-            assertEquals(1, first.agreedRelease().join());
-        }
-    }
 
     @Test
     void theStartReleasesEachCaptureThatItTakes() {

@@ -153,57 +153,7 @@ class GroupSplitTest {
         return sent;
     }
 
-    /** A host without a free service cannot state its version, and so looks like one that runs 0.4.0. */
-    @Test
-    void storeThatAnOlderHostWouldDivideDifferentlyIsNotSplit() throws Exception {
-        try (var hosts = TestHostCluster.builder(group -> new Owners(group == 1 || group == 4 ? "CASCADE" : "RESTRICT"))
-                .hosts(3)
-                .groups(3)
-                .start()) {
-            PaxosHost<Owners> host = hosts.host(1);
-            assertEquals(4, host.splitGroup(1, TIMEOUT));
-            IntStream.range(0, 8).forEach(number -> hosts.host(3).advertise("service" + number, "address"));
-            hosts.await("n3 looks older", () -> hosts.hosts().stream()
-                    .noneMatch(each -> Internals.runtimeOf(each).placement().hosts().values().stream()
-                            .allMatch(HostRecord::knowsExchange2)));
 
-            String refusal = assertThrows(Exception.class, () -> host.splitGroup(1, TIMEOUT))
-                    .getMessage();
-
-            assertTrue(refusal.contains("which version 0.4.0 splits differently; upgrade [n3] first"), refusal);
-            host.splitGroup(2, TIMEOUT);
-            assertEquals(5, host.layout().groups().size());
-        }
-    }
-
-    private static final class Owners extends KeyedSqliteStateMachine<String, String, String, String> {
-        Owners(String action) {
-            super(
-                    Codecs.of(Codec.STRING, Codec.STRING),
-                    Map.of("owner", "name"),
-                    "CREATE TABLE owner(name PRIMARY KEY, parent REFERENCES owner ON DELETE " + action + ")");
-        }
-
-        @Override
-        protected String transact(String name, Entry entry) {
-            return update("INSERT INTO owner(name) VALUES(?)", name) + " rows";
-        }
-
-        @Override
-        protected String onDataError(String name, SqliteDataException error) {
-            return "refused";
-        }
-
-        @Override
-        protected List<byte[]> keysOf(String name) {
-            return List.of(bytes(name));
-        }
-
-        @Override
-        protected List<byte[]> keysOfQuery(String name) {
-            return keysOf(name);
-        }
-    }
 
     @Test
     void theParentRefusesTheKeysOfItsChild() throws Exception {

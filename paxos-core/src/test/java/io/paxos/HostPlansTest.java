@@ -138,7 +138,7 @@ class HostPlansTest {
     }
 
     @Test
-    void aClusterOutgrowsEarlierReleasesOnlyWhileAllHostsAreKnownToBeUpgraded(@TempDir Path root) {
+    void aClusterExceeds4096GroupsWhileAHostIsDown(@TempDir Path root) {
         try (var hosts = new GroupCounters()
                 .on(root, 3, 4_096)
                 .configure(host -> host.restoring(true))
@@ -148,15 +148,9 @@ class HostPlansTest {
             host.awaitReady(TIMEOUT);
             hosts.stop(hosts.host(3));
 
-            assertEquals(
-                    "more than 4096 groups need this release on all hosts; start or upgrade [n3]."
-                            + " Drain a lost host with --force",
-                    assertThrows(CompletionException.class, host.createGroupIfAbsent(5_000, TIMEOUT)::join)
-                            .getCause()
-                            .getMessage());
-
-            hosts.start(3).awaitReady(TIMEOUT);
             host.createGroupIfAbsent(5_000, TIMEOUT).join();
+
+ hosts.start(3).awaitReady(TIMEOUT);
             assertEquals(1, GroupCounters.increment(hosts, 5_000));
         }
     }

@@ -216,83 +216,28 @@ final class RollingSettingsTest {
     @Test
     void theLeaderTakesALargeCommandOfAMemberThatLacksItsReport() throws Exception {
         try (var cluster = clusterWithASteadyLeader()) {
-            PaxosNode raised = raiseLimitOfAFollower(cluster, node -> new OldPeers(node, false));
+            PaxosNode raised = raiseLimitOfAFollower(cluster, RollingSettingsTest::loseReportsOfSettings);
 
             assertInstanceOf(Outcome.Done.class, raised.executeAndWait(new byte[LARGE_BYTES], TIMEOUT));
             assertServes(raised);
         }
     }
 
-    @Test
-    void aNodeWhoseLargeCommandAnOldLeaderRefusesIsNotReady() throws Exception {
-        try (var cluster = clusterWithASteadyLeader()) {
-            List<OldPeers> peers = new CopyOnWriteArrayList<>();
-            PaxosNode raised = raiseLimitOfAFollower(cluster, node -> peers.add(new OldPeers(node, true)));
-
-            var large = raised.execute(new byte[LARGE_BYTES], Duration.ofMinutes(2));
-            cluster.await(
-                    "blocked writes",
-                    () -> !raised.health().isReady()
-                            && raised.health().reasons().toString().matches(".*writes are blocked.*batchBytesMax.*"));
-            peers.get(0).refusesLarge = false;
-
-            assertInstanceOf(Outcome.Done.class, large.join());
-            assertServes(raised);
-            assertEquals(List.of(), peers.get(0).unreadable);
-        }
-    }
-
-    /** Makes the other members look like those of 0.5.0, whose leader calls a large command an overload. */
-    private static final class OldPeers implements InvocationHandler {
-        private final Transport transport;
-        private final List<Message> unreadable = new CopyOnWriteArrayList<>();
-        private volatile boolean refusesLarge;
-        private volatile Transport.Receiver receiver;
-        private volatile Frame fromLeader;
-
-        OldPeers(NodeBuilder node, boolean refusesLarge) {
-            this.transport = node.transport;
-            this.refusesLarge = refusesLarge;
-            node.transport((Transport)
-                    Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Transport.class}, this));
-        }
-
-        @Override
-        public Object invoke(Object proxy, Method method, Object[] arguments) throws Exception {
-            if (method.getName().equals("frameVersion")) {
-                return FrameFormat.RELEASE_VERSION;
-            } else if (method.getName().equals("start")) {
-                receiver = (Transport.Receiver) arguments[1];
-                arguments[1] = (Transport.Receiver) this::receive;
-            } else if (method.getName().equals("send") && !passes((Frame) arguments[1])) {
-                return null;
+    private static void loseReportsOfSettings(NodeBuilder node) {
+        Transport transport = node.transport;
+        InvocationHandler calls = (proxy, method, arguments) -> {
+            if (method.getName().equals("start")) {
+                var receiver = (Transport.Receiver) arguments[1];
+                arguments[1] = (Transport.Receiver) frame -> {
+                    if (!(frame.message() instanceof Message.Settings)) {
+                        receiver.receive(frame);
+                    }
+                };
             }
             return method.invoke(transport, arguments);
-        }
-
-        private void receive(Frame frame) {
-            if (frame.message() instanceof Message.Heartbeat) {
-                fromLeader = frame;
-            }
-            if (FrameFormat.versionOf(frame.message()) <= FrameFormat.RELEASE_VERSION) {
-                receiver.receive(frame);
-            }
-        }
-
-        private boolean passes(Frame frame) {
-            if (FrameFormat.versionOf(frame.message()) > FrameFormat.RELEASE_VERSION) {
-                unreadable.add(frame.message());
-            }
-            if (!refusesLarge
-                    || !(frame.message() instanceof Message.Forward forward)
-                    || FrameFormat.encodedLength(frame) < LARGE_BYTES) {
-                return true;
-            }
-            long first = forward.commands().get(0).sequence();
-            var refusal =
-                    new Message.ForwardRefused(Message.RefusalReason.OVERLOADED, first, frame.sender(), Ballot.NONE, 0);
-            receiver.receive(new Frame(frame.founding(), 0, fromLeader.sender(), fromLeader.boot(), refusal));
-            return false;
-        }
+        };
+        node.transport((Transport) Proxy.newProxyInstance(Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, calls));
     }
+
+
 }

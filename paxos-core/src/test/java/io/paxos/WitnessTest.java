@@ -291,32 +291,6 @@ class WitnessTest implements AutoCloseable {
         assertEquals(count + 1, write(b, 1));
     }
 
-    @Test
-    void aWitnessAsksNoOlderReleaseForASnapshot() {
-        start(WITNESS);
-        cluster.stop(w);
-        writeAndTrim();
-        NodeId older = a.isLeader() ? b.node() : a.node(); // A fetch asks the leader last.
-        Set<Object> asked = ConcurrentHashMap.newKeySet();
-
-        w = cluster.start(3, WITNESS.andThen(node -> {
-            Transport real = node.transport;
-            InvocationHandler calls = (proxy, method, arguments) -> {
-                if (method.getName().equals("send")
-                        && ((Frame) arguments[1]).message() instanceof Message.SnapshotRequest) {
-                    asked.add(arguments[0]);
-                }
-                return method.getName().equals("frameVersion") && older.equals(arguments[0])
-                        ? (Object) (FrameFormat.HOST_VERSION - 1)
-                        : method.invoke(real, arguments);
-            };
-            node.transport((Transport)
-                    Proxy.newProxyInstance(Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, calls));
-        }));
-
-        cluster.await("W catches up", () -> w.status().applied() > 40);
-        assertFalse(asked.contains(older));
-    }
 
     @Test
     void aWitnessJoinsOnlyUnderItsRole() {

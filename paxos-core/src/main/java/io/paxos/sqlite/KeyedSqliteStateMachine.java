@@ -5,7 +5,6 @@ import io.paxos.KeyedDiskStateMachine;
 import io.paxos.KeyedStateMachine;
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.EventOverflow;
-import io.paxos.internal.model.RevisedSplit;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import io.paxos.typed.Codecs;
@@ -41,16 +40,13 @@ import org.slf4j.LoggerFactory;
  * another hash slot there. Two kinds need no declaration. A full-text index with external content is rebuilt. If a
  * trigger removes a deleted row from any other virtual table, the split runs that one statement of the trigger.
  *
- * <p>While a host runs 0.4.0, a split is refused if the schema has a trigger, a virtual table or an action
- * {@code ON DELETE}.
- *
  * @param <C> commands
  * @param <R> results of commands
  * @param <Q> queries
  * @param <A> answers to queries
  */
 public abstract class KeyedSqliteStateMachine<C, R, Q, A> extends SqliteStateMachine<C, R, Q, A>
-        implements KeyedDiskStateMachine, RevisedSplit {
+        implements KeyedDiskStateMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyedSqliteStateMachine.class);
 
@@ -121,16 +117,6 @@ public abstract class KeyedSqliteStateMachine<C, R, Q, A> extends SqliteStateMac
         }
     }
 
-    /** Internal: only the host calls this. The scripts count too, because a migration may run during the split. */
-    @Override
-    public final boolean differsFromEarlierSplit() {
-        List<SqlText> definitions = new ArrayList<>(schema().statements(0, schema().lastVersion()));
-        database()
-                .select(
-                        "SELECT sql FROM main.sqlite_schema WHERE sql IS NOT NULL",
-                        row -> definitions.addAll(SqlText.split(row.text("sql"))));
-        return definitions.stream().anyMatch(SqlText::affectsSplit);
-    }
 
     @Override
     public final void fork(Path emptyDirectory) throws IOException {

@@ -26,8 +26,6 @@ record SqlText(String text, String keywords) {
     private static final Pattern DEFINITION = Pattern.compile("(?i)(CREATE\\b(?!\\s+TEMP)|ALTER\\b|DROP\\b)");
     private static final Pattern DROP = Pattern.compile("(?i)DROP\\b");
 
-    private static final Pattern AFFECTS_SPLIT =
-            Pattern.compile("(?i)\\bCREATE\\s+(TRIGGER|VIRTUAL)\\b|\\bON\\s+DELETE\\s+(CASCADE|SET)\\b");
 
     private static final Pattern ENDS_TRANSACTION =
             Pattern.compile("(?i)\\b(OR|CONFLICT|RAISE\\s*\\()\\s*\\bROLLBACK\\b|\\bINITIALLY\\s+DEFERRED\\b");
@@ -132,10 +130,6 @@ record SqlText(String text, String keywords) {
         return beginsWith(DROP);
     }
 
-    /** Returns whether it defines a trigger, a virtual table, or a foreign key that passes a deletion on. */
-    boolean affectsSplit() {
-        return AFFECTS_SPLIT.matcher(keywords).find();
-    }
 
     private SqlText requireReplicable() {
         require(

@@ -88,33 +88,7 @@ class SqliteSplitTest {
         machine.close();
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            true  | CREATE TRIGGER t AFTER DELETE ON post BEGIN SELECT 1; END
-            true  | create virtual table extra using fts5(owner)
-            true  | CREATE TABLE extra(owner, post REFERENCES post ON DELETE CASCADE)
-            true  | ALTER TABLE shared ADD post REFERENCES post ON /* kept */ DELETE SET NULL
-            false | CREATE TABLE extra(owner, post REFERENCES post ON DELETE RESTRICT ON UPDATE CASCADE)
-            false | INSERT INTO shared VALUES('CREATE TRIGGER')
-            """)
-    void pendingMigrationDecidesWhetherAnEarlierVersionSplitsDifferently(boolean differs, String migration)
-            throws IOException {
-        machine = new Statements(KEYS, POSTS, migration);
-        machine.open(directory);
 
-        assertEquals(differs, machine.differsFromEarlierSplit());
-    }
-
-    @Test
-    void triggerOfAnAdoptedDatabaseMakesAnEarlierVersionSplitDifferently() throws Exception {
-        try (SqlConnection adopted = new SqlConnection(directory)) {
-            adopted.run("CREATE TABLE extra(owner)");
-            adopted.run("CREATE TRIGGER t AFTER DELETE ON extra BEGIN SELECT 1; END");
-        }
-        machine.open(directory);
-
-        assertTrue(machine.differsFromEarlierSplit());
-    }
 
     @Test
     void splitDoesNotHideARowThatAnotherProcessHasChanged() throws Exception {

@@ -28,10 +28,6 @@ record FaultyUpgrades(Upgrades releases, Upgrades builds) implements Upgrades {
         return releases.changesReleases();
     }
 
-    @Override
-    public boolean hasOldLibrary(NodeId node) {
-        return releases.hasOldLibrary(node);
-    }
 
     @Override
     public int automaticReleaseMax() {
@@ -66,7 +62,7 @@ record FaultyUpgrades(Upgrades releases, Upgrades builds) implements Upgrades {
 
     @Override
     public FailurePolicy failurePolicy(SimulatedNode node) {
-        return hasOldLibrary(node.id()) ? FailurePolicy.STOP : builds.failurePolicy(node);
+        return builds.failurePolicy(node);
     }
 
     @Override

@@ -22,17 +22,15 @@ import java.util.TreeMap;
 
 /**
  * Upgrades one log to release 4 while the faults last, with rollbacks and confirmations at random. A third of the
- * commands need a release above 1. Half of the runs set no maximum. Some of those begin with members of library 0.4.0,
- * and have no rollbacks, because nothing refuses old code beside such members.
+ * commands need a release above 1. Half of the runs set no maximum.
  *
  * <ul>
  *   <li>{@code KnownCommandsOnly}: no replica applies a command above its own release. Nor does it apply one
- *       above the agreed release, unless a member of 0.4.0 has run the command's release.
+ *       above the agreed release.
  *   <li>{@code OneAgreedRelease}: all replicas see the same agreed release at a position, and it never falls.
  *   <li>{@code ReleaseIsHeld}: it exceeds the maximum, or else the release of all commands, only after a
  *       confirmation.
  *   <li>{@code RiseWaitsForAll}: with fixed members, it reaches no release that a member has never run.
- *   <li>{@code RiseSparesOldLibrary}: with fixed members, it stays 1 while a member has library 0.4.0.
  * </ul>
  */
 final class RollingUpgrades implements Upgrades {
@@ -52,21 +50,14 @@ final class RollingUpgrades implements Upgrades {
     private int confirmed = 1;
     private int highestRequired = 1;
 
-    /** Until when members start with library 0.4.0, or 0. */
-    private final long oldLibraryUntilMicros;
 
-    private final Set<NodeId> withOldLibrary = new HashSet<>();
-    private int highestOfOldLibrary = 1;
 
-    private RollingUpgrades(SimulatedCluster log, boolean mayBeMixed) {
+    private RollingUpgrades(SimulatedCluster log) {
         this.log = log;
         this.random = log.scheduler().independentRandom("upgrades of " + log.name());
         this.automaticMax = List.of(1, 2, Integer.MAX_VALUE, 0, 0, 0)
                 .get(log.scheduler().independentRandom("automatic release").nextInt(6));
         this.endMicros = log.config().faultPhaseMicros();
-        boolean isMixed =
-                mayBeMixed && automaticMax == 0 && !log.config().has(FaultClass.WITNESS) && random.nextBoolean();
-        this.oldLibraryUntilMicros = isMixed ? endMicros / 2 + random.nextLong(endMicros / 2) : 0;
         log.scheduler().after(endMicros / STEPS, this::step);
     }
 
@@ -81,14 +72,14 @@ final class RollingUpgrades implements Upgrades {
                 return NEWEST;
             }
         };
-        return log.name().equals(SimulatedCluster.NAME) ? new RollingUpgrades(log, true) : afterRestore;
+        return log.name().equals(SimulatedCluster.NAME) ? new RollingUpgrades(log) : afterRestore;
     }
 
     /** The placement has no release. */
     static Simulator<?, ?, ?> ofGroups(Simulator<?, ?, ?> simulation) {
         return simulation.withUpgrades(
                 log -> GroupName.parse(log.name()).map(GroupName::group).orElse(0) > 0
-                        ? new RollingUpgrades(log, false)
+                        ? new RollingUpgrades(log)
                         : NONE);
     }
 
@@ -102,7 +93,7 @@ final class RollingUpgrades implements Upgrades {
     }
 
     private boolean isDueForUpgrade(NodeId node) {
-        return running.get(node) < wanted() || (hasOldLibrary(node) && log.nowMicros() >= oldLibraryUntilMicros);
+        return running.get(node) < wanted();
     }
 
     private void step() {
@@ -146,19 +137,11 @@ final class RollingUpgrades implements Upgrades {
         if (node.isWitness()) {
             return 0;
         }
-        int release = hasEnded() || oldLibraryUntilMicros > 0 || random.nextInt(6) > 0
+        int release = hasEnded() || random.nextInt(6) > 0
                 ? wanted()
                 : 1 + random.nextInt(wanted());
         if (node.isReplica()) { // A simulated host has no operator for a refused start.
             release = log.firstSlot() > 1 ? wanted() : Math.max(release, agreed);
-        }
-        if (log.nowMicros() >= oldLibraryUntilMicros) {
-            withOldLibrary.remove(node.id());
-        } else if (wanted() == 1 && !running.isEmpty() && !running.containsKey(node.id()) && random.nextBoolean()) {
-            withOldLibrary.add(node.id());
-        }
-        if (hasOldLibrary(node.id())) {
-            highestOfOldLibrary = Math.max(highestOfOldLibrary, release);
         }
         running.put(node.id(), release);
         highestRun.merge(node.id(), release, Math::max);
@@ -170,10 +153,6 @@ final class RollingUpgrades implements Upgrades {
         return true;
     }
 
-    @Override
-    public boolean hasOldLibrary(NodeId node) {
-        return withOldLibrary.contains(node);
-    }
 
     @Override
     public int automaticReleaseMax() {
@@ -195,7 +174,7 @@ final class RollingUpgrades implements Upgrades {
         int needed = required.getOrDefault(ByteBuffer.wrap(entry.command()), 1);
         String where =
                 node.id() + " of release " + release + " sees the agreed release " + seen + " at " + entry.position();
-        boolean isKnown = needed <= Math.max(seen, highestOfOldLibrary) && Math.max(needed, seen) <= release;
+        boolean isKnown = needed <= seen && seen <= release;
         require(isKnown, "KnownCommandsOnly", where + ", for a command of release " + needed);
         var before = agreedAt.floorEntry(entry.position());
         var after = agreedAt.ceilingEntry(entry.position());
@@ -219,7 +198,6 @@ final class RollingUpgrades implements Upgrades {
                     log.config().has(FaultClass.MEMBERSHIP) ? List.<SimulatedNode>of() : log.liveMembers()) {
                 boolean hasRun = node.isWitness() || highestRun.getOrDefault(node.id(), 0) >= agreed;
                 require(hasRun, "RiseWaitsForAll", node.id() + " has never run release " + agreed);
-                require(!hasOldLibrary(node.id()), "RiseSparesOldLibrary", node.id() + " cannot read the rise");
             }
         }
     }

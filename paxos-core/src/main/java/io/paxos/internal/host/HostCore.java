@@ -399,10 +399,6 @@ public final class HostCore<N extends HostedNode> {
             return HostCore.this.isReachable(host);
         }
 
-        @Override
-        public boolean hasThisRelease(NodeId host) {
-            return host.equals(self) || (isReachable(host) && transport.frameVersion(host) >= FrameFormat.HOST_VERSION);
-        }
 
         @Override
         public CapacitySource capacity() {

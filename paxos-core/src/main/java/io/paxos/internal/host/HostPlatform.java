@@ -96,4 +96,9 @@ public interface HostPlatform<N extends HostedNode>
 
     /** Begins the shutdown after a {@linkplain HostCore#failure failure}. */
     void requestStop();
+
+    /** Only a simulated host ever writes version 1 of the exchange. It thereby tests the rules of stored logs. */
+    default boolean writesExchange2() {
+        return true;
+    }
 }

@@ -68,15 +68,11 @@ record HostRelayPorts<N extends HostedNode>(
         return transport.isReachable(host);
     }
 
-    @Override
-    public boolean canRelay(NodeId host) {
-        return transport.frameVersion(host) >= FrameFormat.HOST_VERSION;
-    }
 
     @Override
-    public boolean knowsExchange2(NodeId host) {
-        return transport.frameVersion(host) >= FrameFormat.RELEASE_VERSION;
-    }
+    public boolean writesExchange2() {
+ return platform.writesExchange2();
+ }
 
     @Override
     public void send(NodeId to, Message.Relayed message) {

@@ -13,6 +13,9 @@ import java.util.function.Function;
 final class BundleFields {
     static final int KIND = 150;
 
+    /** The frame version that has added bundles. */
+    static final int VERSION = 5;
+
     private BundleFields() {}
 
     static void write(List<Frame> frames, FieldSink out) {

@@ -21,7 +21,7 @@ public enum ChangeObstacle {
     NOT_CAUGHT_UP(5),
     /** Too few voters of the requested membership answer to form a quorum. */
     NO_QUORUM(6),
-    /** A member runs a release that does not support membership changes. */
+    /** Only a leader of version 0.6.0 sends this, if its transport reports too low a frame version for a member. */
     UPGRADE_REQUIRED(7);
 
     private final int code;

@@ -61,26 +61,6 @@ public final class FrameFormat {
     /** The lowest frame version of a node that knows the formats of version 0.7. It adds no message. */
     public static final int NEW_FORMATS_VERSION = 8;
 
-    /** The lowest frame version of a node that compares its state at the leader's order. */
-    public static final int COMPARISON_VERSION = 7;
-
-    /** The lowest frame version of a node that can promise not to try a command that it has not reached. */
-    public static final int FAILED_AT_VERSION = 7;
-
-    /** The version that adds {@link Message.PrefixAge}. */
-    static final int PREFIX_AGE_VERSION = 7;
-
-    /** The lowest frame version of a node that reports its settings, and takes a command of any size. */
-    public static final int SETTINGS_VERSION = 7;
-
-    /** The lowest frame version of a node that knows the agreed release. */
-    public static final int RELEASE_VERSION = 6;
-
-    /** The frame version of the messages that only hosts exchange. */
-    public static final int HOST_VERSION = 5;
-
-    /** The lowest frame version of a node that supports membership changes. */
-    public static final int MEMBERSHIP_VERSION = 3;
 
     /** Size of the header. This is the minimum frame size and the input that {@link #lengthOf} needs. */
     public static final int HEADER_BYTES = 64;
@@ -188,7 +168,7 @@ public final class FrameFormat {
 
     /**
      * Writes frames of one host as a <em>bundle</em>, with one header, and advances the buffer's position. A bundle is
-     * shorter than its frames. Send it only to peers that read {@link #HOST_VERSION}.
+     * shorter than its frames. Send it only to peers that read {@link #BundleFields.VERSION}.
      *
      * @throws BufferOverflowException if the bundle does not fit; the position is unchanged
      * @throws IllegalArgumentException if there are fewer than two frames, or their senders have different node ids
@@ -205,14 +185,14 @@ public final class FrameFormat {
         BundleFields.write(frames, body);
         int fieldsEnd = bundle.position();
         body.endWithValues();
-        writeHeader(frames.get(0), HOST_VERSION, BundleFields.KIND, bundle.flip(), 0, fieldsEnd, bundle.limit());
+        writeHeader(frames.get(0), BundleFields.VERSION, BundleFields.KIND, bundle.flip(), 0, fieldsEnd, bundle.limit());
         out.position(out.position() + bundle.limit());
     }
 
     /** Returns whether the header at the buffer's position begins a bundle. The position does not move. */
     public static boolean isBundle(ByteBuffer header) {
         return unsignedShortAt(header, header.position() + KIND_OFFSET) == BundleFields.KIND
-                && unsignedShortAt(header, header.position() + VERSION_OFFSET) == HOST_VERSION;
+                && unsignedShortAt(header, header.position() + VERSION_OFFSET) == BundleFields.VERSION;
     }
 
     /**

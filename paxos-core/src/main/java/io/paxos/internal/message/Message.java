@@ -699,19 +699,6 @@ public sealed interface Message {
 
     // ---- comparing state ------------------------------------------------------------------------------------
 
-    /**
-     * The state hash sent by library versions that support only frame version 1. This version decodes and ignores it,
-     * and uses {@link StateHashes} instead. The hash covers all results since slot 1, so an upgrade of the state
-     * machine could cause a false alarm.
-     *
-     * @param slot the sender's last applied slot
-     * @param digest hash of the applied values, their results and the state
-     */
-    record AppliedDigest(long slot, long digest) implements Message {
-        public AppliedDigest {
-            Slots.requireSlot(slot);
-        }
-    }
 
     /**
      * The sender's hashes after a slot, for comparison with the receiver's. Needs frame version 2.

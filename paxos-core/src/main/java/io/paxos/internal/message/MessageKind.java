@@ -248,11 +248,7 @@ enum MessageKind {
                     in.getBallot(),
                     in.getLong())),
 
-    APPLIED_DIGEST(
-            104,
-            Message.AppliedDigest.class,
-            (m, out) -> out.putLong(m.slot()).putLong(m.digest()),
-            in -> new Message.AppliedDigest(in.getLong(), in.getLong())),
+    // The code 104 is reserved. Release 0.1 has used it.
     STATE_HASHES(
             105,
             2,
@@ -273,19 +269,19 @@ enum MessageKind {
             in -> new Message.Remembered(in.getBallot(), in.getLong(), in.getBallot())),
     ADMISSION(
             120,
-            FrameFormat.MEMBERSHIP_VERSION,
+            3,
             Message.Admission.class,
             (m, out) -> out.putFounding(m.founding()),
             in -> new Message.Admission(in.getFounding())),
     PROGRESS_REQUEST(
             121,
-            FrameFormat.MEMBERSHIP_VERSION,
+            3,
             Message.ProgressRequest.class,
             (m, out) -> out.putLong(m.knownChosen()),
             in -> new Message.ProgressRequest(in.getLong())),
     DURABLE_PROGRESS(
             122,
-            FrameFormat.MEMBERSHIP_VERSION,
+            3,
             Message.DurableProgress.class,
             (m, out) -> out.putLong(m.knownChosen())
                     .putInt(m.featureLevel())
@@ -295,7 +291,7 @@ enum MessageKind {
             in -> new Message.DurableProgress(in.getLong(), in.getInt(), in.getBallot(), in.getLong(), in.getLong())),
     CHANGE_REQUEST(
             123,
-            FrameFormat.MEMBERSHIP_VERSION,
+            3,
             Message.ChangeRequest.class,
             (m, out) -> out.putByte(m.relays())
                     .putNode(m.origin())
@@ -306,7 +302,7 @@ enum MessageKind {
                     in.getByte(), in.getNode(), in.getLong(), in.getBoolean(), in.getMembership())),
     CHANGE_ANSWER(
             124,
-            FrameFormat.MEMBERSHIP_VERSION,
+            3,
             Message.ChangeAnswer.class,
             (m, out) -> out.putNode(m.origin())
                     .putLong(m.nonce())
@@ -352,7 +348,7 @@ enum MessageKind {
             in -> new Message.SnapshotPending(in.getLong())),
     BEAT(
             140,
-            FrameFormat.HOST_VERSION,
+            5,
             Message.Beat.class,
             (m, out) -> out.putCount(m.sent())
                     .putCount(m.received())
@@ -364,7 +360,7 @@ enum MessageKind {
                     in.getCount(), in.getCount(), in.getBoolean(), in.getBoolean(), in.getLong(), in.getClaims())),
     RELAYED(
             141,
-            FrameFormat.HOST_VERSION,
+            5,
             Message.Relayed.class,
             (m, out) -> out.putBoolean(m.isAnswer())
                     .putLong(m.callerEnd())
@@ -383,13 +379,13 @@ enum MessageKind {
                     in.getLong())),
     CLOCK_READING(
             142,
-            FrameFormat.HOST_VERSION,
+            5,
             Message.ClockReading.class,
             (m, out) -> out.putLong(m.askedMicros()).putLong(m.epochMicros()),
             in -> new Message.ClockReading(in.getLong(), in.getLong())),
     READER_REPORT(
             143,
-            FrameFormat.HOST_VERSION,
+            5,
             Message.ReaderReport.class,
             (m, out) -> out.putBallot(m.ballot())
                     .putLong(m.tenure().process())
@@ -400,7 +396,7 @@ enum MessageKind {
             in -> new Message.ReaderReport(in.getBallot(), tenureIn(in), in.getLong(), in.getBoolean(), in.getLong())),
     READER_GRANT(
             144,
-            FrameFormat.HOST_VERSION,
+            5,
             Message.ReaderGrant.class,
             (m, out) -> out.putBallot(m.ballot())
                     .putLong(m.tenure().process())
@@ -411,49 +407,49 @@ enum MessageKind {
             in -> new Message.ReaderGrant(in.getBallot(), tenureIn(in), in.getLong(), in.getLong(), in.getLong())),
     WITNESS_STATE(
             145,
-            FrameFormat.HOST_VERSION,
+            5,
             Message.WitnessState.class,
             (m, out) -> out.putLong(m.floor()).putByte(codeOf(m.level())).putNode(m.awaited()),
             in -> new Message.WitnessState(in.getLong(), levelIn(in), in.getNode())),
     STORED_SKIPS(
             160,
-            FrameFormat.RELEASE_VERSION,
+            6,
             Message.StoredSkips.class,
             (m, out) -> out.putSkips(m.skips()).putBoolean(m.wantsReply()),
             in -> new Message.StoredSkips(in.getSkips(), in.getBoolean())),
     LIMITED_STATE(
             161,
-            FrameFormat.RELEASE_VERSION,
+            6,
             Message.LimitedState.class,
             (m, out) -> MEMBER_STATE.write(m.state(), out.putInt(m.automaticReleaseMax())),
             in -> new Message.LimitedState(in.getInt(), (Message.MemberState) MEMBER_STATE.read(in))),
     SETTINGS(
             167,
-            FrameFormat.SETTINGS_VERSION,
+            7,
             Message.Settings.class,
             (m, out) -> out.putInt(m.batchBytesMax()).putSettings(m.values()).putBoolean(m.wantsReply()),
             in -> new Message.Settings(in.getInt(), in.getSettings(), in.getBoolean())),
     PREFIX_AGE(
             168,
-            FrameFormat.PREFIX_AGE_VERSION,
+            7,
             Message.PrefixAge.class,
             (m, out) -> out.putLong(m.knownChosen()).putLong(m.millis()),
             in -> new Message.PrefixAge(in.getLong(), in.getLong())),
     FAILED_AT(
             169,
-            FrameFormat.FAILED_AT_VERSION,
+            7,
             Message.FailedAt.class,
             (m, out) -> out.putLong(m.position().slot()).putInt(m.position().index()),
             in -> new Message.FailedAt(new Position(in.getLong(), in.getInt()))),
     COMPARISON_ORDER(
             170,
-            FrameFormat.COMPARISON_VERSION,
+            7,
             Message.ComparisonOrder.class,
             (m, out) -> out.putLong(m.slot()).putBoolean(m.savesState()),
             in -> new Message.ComparisonOrder(in.getLong(), in.getBoolean())),
     COMPARISON_ANSWER(
             171,
-            FrameFormat.COMPARISON_VERSION,
+            7,
             Message.ComparisonAnswer.class,
             (m, out) -> out.putLong(m.slot())
                     .putInt(m.release())
@@ -474,7 +470,7 @@ enum MessageKind {
                     in.getInt())),
     DECLARATION(
             172,
-            FrameFormat.SETTINGS_VERSION,
+            7,
             Message.Declaration.class,
             (m, out) -> out.putNodes(m.voters()).putNodes(m.heardVoters()).putBoolean(m.hasVoted()),
             in -> new Message.Declaration(in.getNodes(), in.getNodes(), in.getBoolean()));

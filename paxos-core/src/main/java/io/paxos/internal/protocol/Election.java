@@ -231,7 +231,7 @@ final class Election {
         if (!isRequested && yieldMillis(nowMillis) > 0) {
             return ElectionNeed.NONE;
         }
-        return peers.view().hasOldHost() || peers.haveQuorum(learner.knownChosen() + 1)
+        return peers.view().lacksBeats() || peers.haveQuorum(learner.knownChosen() + 1)
                 ? ElectionNeed.WAITING
                 : ElectionNeed.WAITING_WITHOUT_QUORUM;
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What the host of a replica knows about the other voters. The choice of values never depends on it.
  *
  * @param claims the claims of the other voters that run on a host whose beats arrive
- * @param hasOldHost whether a voter's host is reachable, but runs a release without beats
+ * @param lacksBeats whether the node has no host, and so must rely on its own heartbeats
  * @param load the load of this host and its peers
  * @param leaderOrder the hosts that should lead, best first; may be incomplete
  * @param needsPermit whether each canvass waits for {@link Event.ElectionPermitted}
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record HostView(
         SortedMap<NodeId, Claim> claims,
-        boolean hasOldHost,
+        boolean lacksBeats,
         Load load,
         List<NodeId> leaderOrder,
         boolean needsPermit,

@@ -114,10 +114,10 @@ public final class PeerClaims {
         return memberships.isPhase2Quorum(slot, set);
     }
 
-    /** Whether claims replace most heartbeats. Learners and older releases read no claims. */
+    /** Whether claims replace most heartbeats. Learners read no claims. */
     public boolean thinHeartbeats(long slot) {
         return load().isCrowded()
-                && !view.hasOldHost()
+                && !view.lacksBeats()
                 && memberships.learners().isEmpty()
                 && haveQuorum(slot);
     }

@@ -59,7 +59,7 @@ final class Sleep {
 
     void update(long nowMillis) {
         boolean wasIdle = isIdle;
-        isIdle = !peers.view().hasOldHost()
+        isIdle = !peers.view().lacksBeats()
                 && nowMillis - activeMillis >= quietHeartbeats * heartbeatMillis
                 && isLogSettled()
                 && isRoleSettled(nowMillis);

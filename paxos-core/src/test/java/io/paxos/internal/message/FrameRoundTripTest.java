@@ -194,7 +194,6 @@ class FrameRoundTripTest {
                                 Arbitraries.of(true, false),
                                 Arbitraries.integers().greaterOrEqual(0))
                         .as(Message.ComparisonAnswer::new);
-            case APPLIED_DIGEST -> Combinators.combine(slots(), nonces()).as(Message.AppliedDigest::new);
             case REMEMBERED ->
                 Combinators.combine(ballotsOrNone(), prefixes(), ballotsOrNone())
                         .as(Message.Remembered::new);

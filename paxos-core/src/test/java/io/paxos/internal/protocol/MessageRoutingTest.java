@@ -25,7 +25,7 @@ class MessageRoutingTest {
     @Test
     void aVoterHasARoleForEveryMessageThatTheDriverDoesNotHandle() {
         MessageTable.assertClassified(MessageRoutingTest::handler, """
-                driver: SnapshotRequest SnapshotPiece AppliedDigest StateHashes Receiving Addresses MemberState
+                driver: SnapshotRequest SnapshotPiece StateHashes Receiving Addresses MemberState
                 driver: SnapshotOrder SnapshotPending Beat Relayed ClockReading WitnessState
                 driver: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
                 core: PrefixAge Declaration
@@ -56,7 +56,7 @@ class MessageRoutingTest {
                 no promise: FollowRequest FollowAnswer Canvass Prepare Accept Heartbeat ChosenNotice LeadershipOffer
                 no promise: CatchUpRequest CatchUpPage SnapshotRequest SnapshotPiece ChosenValues Learned ReadRound
                 no promise: ReadRoundAnswer ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused
-                no promise: ClientRefused AppliedDigest StateHashes Remembered
+                no promise: ClientRefused StateHashes Remembered
                 no promise: Receiving Addresses MemberState Admission ProgressRequest ChangeRequest ChangeAnswer
                 no promise: SnapshotOrder SnapshotPending Beat Relayed ClockReading
                 no promise: ReaderReport ReaderGrant WitnessState
@@ -88,7 +88,7 @@ class MessageRoutingTest {
                 silent: FoundingOffer FoundingAdopted FoundingRefusal FollowAnswer Canvass CanvassReply Prepare
                 silent: Promise Accept Accepted Rejected Heartbeat HeartbeatAck ChosenNotice LeadershipOffer
                 silent: CatchUpPage SnapshotRequest SnapshotPiece ChosenValues Learned ReadRound ReadRoundAnswer
-                silent: ReadPointRequest ReadPointAnswer LeaseSurrender ForwardRefused ClientRefused AppliedDigest
+                silent: ReadPointRequest ReadPointAnswer LeaseSurrender ForwardRefused ClientRefused
                 silent: StateHashes Remembered
                 """);
     }
@@ -107,7 +107,7 @@ class MessageRoutingTest {
                 silent: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal
                 silent: FollowRequest FollowAnswer Canvass CanvassReply Prepare Promise Accept Accepted Rejected
                 silent: HeartbeatAck LeadershipOffer SnapshotRequest SnapshotPiece ReadRound ReadRoundAnswer
-                silent: ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused AppliedDigest
+                silent: ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused
                 silent: StateHashes Remembered
                 """);
     }

@@ -30,7 +30,7 @@ class SleepTest {
     private Stepper a = Stepper.of(Given.memory(A, Given.members(3)));
     private HostView.Load load = HostView.Load.LIGHT;
     private List<NodeId> order = List.of();
-    private boolean hasOldHost;
+    private boolean lacksBeats;
     private HostView.DormantTime dormantTime;
     private long unrecordedMillisMax = 24 * HOUR_MILLIS;
     private Ballot ballot = Given.ballot(1, B);
@@ -50,7 +50,7 @@ class SleepTest {
     private Effects see(Claim ofB, Claim ofC) {
         var claims = new TreeMap<>(Map.of(B.node(), ofB, C.node(), ofC));
         return a.step(new Event.HostViewChanged(
-                new HostView(claims, hasOldHost, load, order, true, unrecordedMillisMax, dormantTime)));
+                new HostView(claims, lacksBeats, load, order, true, unrecordedMillisMax, dormantTime)));
     }
 
     private void sleepAsLeader() {
@@ -294,13 +294,13 @@ class SleepTest {
     }
 
     @Test
-    void anOldHostGetsEveryHeartbeat() {
+    void withoutBeatsAFollowerGetsEveryHeartbeat() {
         sleepAsLeader();
-        hasOldHost = true;
+        lacksBeats = true;
         load = new HostView.Load(true, false);
         see(idle(B, 1), Claim.NONE);
         assertEquals(36, sentWithin(900, Heartbeat.class));
-        hasOldHost = false;
+        lacksBeats = false;
         see(active(B), Claim.NONE);
         assertEquals(4, sentWithin(900, Heartbeat.class));
     }
@@ -333,9 +333,9 @@ class SleepTest {
         a.later(10);
         assertTrue(a.replica.toleratesRareTicks());
 
-        hasOldHost = true;
+        lacksBeats = true;
         see(active(B), Claim.NONE);
-        assertFalse(a.replica.toleratesRareTicks(), "an old host needs each heartbeat");
+        assertFalse(a.replica.toleratesRareTicks(), "a node without beats needs each heartbeat");
     }
 
     @Test

@@ -74,7 +74,7 @@ public final class ProtocolOptions {
     }
 
     /** Returns whether the available voters can elect a leader and choose values. */
-    public static boolean hasBothQuorums(QuorumSystem system, long available, int voters) {
+    private static boolean hasBothQuorums(QuorumSystem system, long available, int voters) {
         return system instanceof QuorumSystem.FlexibleSizes sizes
                 ? available >= Math.max(sizes.phase1(), sizes.phase2())
                 : available > voters / 2;

@@ -65,18 +65,9 @@ class ClusterTableTest {
         assertEquals("restart no node now: " + obstacle, table.lines().get(4));
     }
 
-    @Test
-    void tlsThatWillFailPreventsARestart() {
-        InfoFields node =
-                InfoFields.parse("node:n3\nreasons:TLS with n1 will fail after the next restart or reconnect");
-
-        assertEquals(
-                List.of("n3 expects TLS to fail after a restart: correct the certificates or CA files"),
-                new Voters(node).restartObstacles(voter -> true));
-    }
 
     @Test
-    void theFieldOfHazardsDecidesWhateverTheReasonsSay() {
+    void theFieldOfHazardsPreventsARestartWhateverTheReasonsSay() {
         InfoFields node = InfoFields.parse(
                 "node:n3\nreasons:kept the old users: x\nrestart_hazards:tls_refused=yes,users_rejected=no");
 

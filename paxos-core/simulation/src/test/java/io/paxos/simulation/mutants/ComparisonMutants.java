@@ -73,13 +73,6 @@ final class ComparisonMutants {
                         "order == null || before != Long.MIN_VALUE",
                         "aLaggingMemberHashesTheOrderedSlotWithinAPageOfLaterOnes"),
                 mutant(
-                        "comparison-awaits-old-member",
-                        "an old member causes endless orders",
-                        "StateComparison",
-                        ">= FrameFormat.COMPARISON_VERSION",
-                        ">= FrameFormat.VERSION",
-                        "aWitnessAndAnOldMemberAreLeftOut"),
-                mutant(
                         "comparison-saves-nothing",
                         "the operator gets no files",
                         "StateComparison",

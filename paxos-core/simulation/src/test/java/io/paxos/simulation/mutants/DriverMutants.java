@@ -42,11 +42,6 @@ final class DriverMutants {
                 Mutant.of("digest-majority-of-founding", "C2", "the founding voters judge all hashes")
                         .in("DivergenceDetector", "members.forSlot(slot)", "members.forSlot(1)")
                         .caughtBy("DivergenceDetectorTest#onlyTheVotersOfASlotJudgeItsHashes", NO_SEED),
-                Mutant.of("old-version-accepted", "M8", "a version without membership changes may lead")
-                        .in("FrameFilter", "= history.allowsChanges();", "= false;")
-                        .caughtBy(
-                                "FrameFilterTest#versionWithoutMembershipChangesCannotLeadFromFeatureLevelOne",
-                                NO_SEED),
                 Mutant.of("pending-taken-for-in-force", "R6", "a snapshot loses the first slot of a change")
                         .in(
                                 "MemberTableCodec",

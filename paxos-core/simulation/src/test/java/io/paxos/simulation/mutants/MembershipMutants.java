@@ -242,12 +242,12 @@ final class MembershipMutants {
                         .caughtBy(
                                 "UncertainVotersTest"
                                         + "#aNodeWhoseDamagedSlotsHideAChangeChoosesNothingWithTheFoundingVoters",
-                                "simulated old releases stop before they commit a change"),
+                                "the simulator has no old releases"),
                 Mutant.of("partial-history-stored", "M1", "a node stores the history of a half repaired log")
                         .in("UncertainVoters", "isUncertain ? null :", "")
                         .caughtBy(
                                 "UncertainVotersTest#aRestartDuringTheRepairKeepsTheVotersUncertain",
-                                "simulated old releases stop before they commit a change"),
+                                "the simulator has no old releases"),
                 Mutant.of("own-change-called-stale", "C4", "a change is refused once a later one has followed it")
                         .in("PendingChanges", "!plan.isResult(result.membership())", "!plan.isResult(current)")
                         .inRunsWithChanges(),

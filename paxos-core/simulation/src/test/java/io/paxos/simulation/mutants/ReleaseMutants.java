@@ -20,7 +20,7 @@ final class ReleaseMutants {
                                         "reports-admit-a-release",
                                         "C9",
                                         "a command enters the log before the rise that it needs")
-                                .in("AgreedRelease", "(isCurrent && required <= withoutRiseMax)", "isCurrent"),
+                                .in("MemberReleases", "required <= Math.min(1, common)", "(required <= common && (required <= 1 || agreed.isCurrent()))"),
                         Mutant.of("old-replica-passes-the-rise", "C9", "a replica that was rolled back keeps applying")
                                 .in(
                                         TABLES,
@@ -60,11 +60,6 @@ final class ReleaseMutants {
                                 .caughtBy(
                                         TABLES_TEST + "theChildOfASplitInheritsTheRelease",
                                         "the child soon follows the other groups of its host"),
-                        Mutant.of("rise-with-old-library", "C9", "the rise stops a member of version 0.4.0")
-                                .in(AGREEMENT, "< FrameFormat.RELEASE_VERSION", "< FrameFormat.HOST_VERSION")
-                                .caughtBy(
-                                        AGREEMENT_TEST + "aMemberWithAnOlderLibraryPreventsTheRiseAndTheNewCommands",
-                                        "runs with upgrades have one version of the library"),
                         Mutant.of(
                                         "hold-forgotten-at-start",
                                         "C9",
@@ -90,7 +85,7 @@ final class ReleaseMutants {
                                         AGREEMENT_TEST + "withoutASettingTheReleaseRisesOnlyAsFarAsACommandNeedsIt",
                                         "a refusal is always safe"),
                         Mutant.of("demand-ends-hold", "C9", "a command raises a release that a maximum holds back")
-                                .in(AGREEMENT, "setting == 0 && !awaitsLibraries ? own : followed,", "own,"),
+                                .in(AGREEMENT, "setting == 0 ? own : followed,", "own,"),
                         Mutant.of("demand-ignores-reports", "C9", "a command stops a member that is not upgraded")
                                 .in("MemberReleases", "Math.min(common, agreed.onDemandMax())", "agreed.onDemandMax()"),
                         Mutant.of("absent-member-has-any-release", "C9", "a member that is down counts as upgraded")
@@ -111,21 +106,6 @@ final class ReleaseMutants {
                                 .caughtBy(
                                         DEFAULT_TEST + "theCommandsInTheLogShowTheReleaseOfAMemberThatHasNeverReported",
                                         "a refusal is always safe"),
-                        Mutant.of("absent-library-forgotten", "C9", "the rise stops a member of 0.4.0 that was down")
-                                .in(
-                                        "MemberStates",
-                                        "if (seen != null && !seen.knowsRises()) {",
-                                        "if (ownRelease < 0) {")
-                                .caughtBy(
-                                        AGREEMENT_TEST + "besideAnOlderLibraryTheReportsAdmitACommandWithoutARise",
-                                        "it needs a restart while that member is down"),
-                        Mutant.of("demand-with-old-library", "C9", "a command stops a member of version 0.4.0")
-                                .in(
-                                        "MemberReleases",
-                                        "&& agreed.isCurrent() && !admits(required);",
-                                        "&& required > agreed.number();")
-                                .in(AGREEMENT, "&& outdated().isEmpty()", "")
-                                .in(AGREEMENT, ".noneMatch(states::hasOldReport)", ".noneMatch(node -> false)"),
                         Mutant.of("absent-hold-forgotten", "C9", "the maximum of a member ends while it is down")
                                 .in("MemberStates", "seen == null ? 0 : seen.automaticMax();", "0;")
                                 .caughtBy(
@@ -152,13 +132,13 @@ final class ReleaseMutants {
                                 .caughtBy(
                                         AGREEMENT_TEST + "oneMemberThatHoldsTheReleaseBackHoldsItForAll",
                                         "the nodes of a run have one setting"),
-                        Mutant.of("report-hides-hold", "C9", "a report for an older library ends the hold")
+                        Mutant.of("report-hides-hold", "C9", "a report without its limit ends the hold")
                                 .in(
                                         "MemberStates",
                                         "!isOfOtherProcess(report) && !lacksLimit(report)",
                                         "!isOfOtherProcess(report)")
                                 .caughtBy(
-                                        AGREEMENT_TEST + "aReportThatWasWrittenForAnOlderLibraryDoesNotHideAHold",
+                                        AGREEMENT_TEST + "aReportWithoutItsLimitDoesNotHideAHold",
                                         "runs with upgrades have one version of the library"),
                         Mutant.of(
                                         "rise-outlasts-rollback",

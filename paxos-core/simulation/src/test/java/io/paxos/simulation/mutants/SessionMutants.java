@@ -80,11 +80,6 @@ final class SessionMutants {
                         .caughtBy(
                                 "LogApplierTest#aRestoredNodeOmitsTheHashesOfAnIncompleteIntervalAndAgreesOnTheNext",
                                 "that test needs no seed"),
-                Mutant.of("new-frames-to-old-members", "C2", "a member gets a frame version that it cannot read")
-                        .in("FrameSender", "ports.frameVersion(receiver) >=", "2 >=")
-                        .caughtBy(
-                                "StateMachineUpgradeTest#aMemberOfFrameVersionOneGetsNoHashes",
-                                "simulated members read all versions"),
                 Mutant.of("returning-member-not-compared", "C2", "a restart causes no comparison")
                         .in("DigestRecorder", "intervalEnds || hasOpeningAfterRestart(commands)", "intervalEnds")
                         .caughtBy(

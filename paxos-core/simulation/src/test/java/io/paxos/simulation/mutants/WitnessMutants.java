@@ -194,11 +194,6 @@ final class WitnessMutants {
                 Mutant.of("witness-is-target-majority", "M15", "the placement accepts witnesses as a majority")
                         .in("PlacementUpdate", "<= PlacementSettings.witnessesMax(target.size())", "<= target.size()")
                         .caughtBy(
-                                PLANS + "thePlacementIgnoresSuchPlansFromAnyPlanner", "the planner makes no such plan"),
-                Mutant.of("witness-stops-older-host", "M15", "a witness plans its role while an older host runs")
-                        .in("AgentPlans", "placement.needsLevel2() || unsure.isEmpty()", "true")
-                        .caughtBy(
-                                AGENTS + "theFirstWitnessWaitsForTheUpgradeOfAllHosts",
-                                "simulated hosts all read level 2"));
+                                PLANS + "thePlacementIgnoresSuchPlansFromAnyPlanner", "the planner makes no such plan"));
     }
 }

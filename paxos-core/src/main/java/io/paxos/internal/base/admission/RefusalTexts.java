@@ -68,20 +68,8 @@ public final class RefusalTexts {
         return text.startsWith(HAS_ONE_LOG);
     }
 
-    /** Returns whether the health reasons of a release without {@code restart_hazards} predict a failure of TLS. */
-    public static boolean predictsTlsFailure(String reasons) {
-        return reasons.contains("will fail after the next restart");
-    }
 
-    /** Returns whether such reasons report a rejected users file. */
-    public static boolean reportsRejectedUsers(String reasons) {
-        return reasons.contains("kept the old users: ");
-    }
 
-    /** Returns whether such reasons report rejected TLS files. */
-    public static boolean reportsRejectedTlsFiles(String reasons) {
-        return reasons.contains("kept the old certificate: ");
-    }
 
     private static String phraseOf(RefusalCause cause) {
         return switch (cause) {

@@ -23,9 +23,8 @@ public final class ReleaseMemory {
      *
      * @param ownRelease the release of the replica that has received the report
      * @param automaticMax the member's setting, or 0
-     * @param knowsRises false if the member's library may stop at a rise of the agreed release
      */
-    public record Seen(NodeId member, int ownRelease, int release, int automaticMax, boolean knowsRises) {}
+    public record Seen(NodeId member, int ownRelease, int release, int automaticMax) {}
 
     /** @param isFresh whether this process has received the report */
     private record Filed(Seen seen, boolean isFresh) {}

@@ -93,12 +93,8 @@ record ExchangeFigures(
                 locks, lockAgeMillis, openTransactions, undecided, messages, messageAgeMillis, fullOutboxes, next);
     }
 
-    /**
-     * Returns the reasons for the health. They contain no figures, so that groups can share them.
-     *
-     * @param olderHosts the hosts that prevent the cluster's first message
-     */
-    List<String> reasons(List<NodeId> olderHosts) {
+    /** Returns the reasons for the health. They contain no figures, so that groups can share them. */
+ List<String> reasons() {
         List<String> reasons = new ArrayList<>();
         if (lockAgeMillis >= SlotLocks.WAIT_MILLIS) {
             String end = undecided > 0 ? ", until another group decides its transaction" : "";
@@ -107,9 +103,7 @@ record ExchangeFigures(
         if (fullOutboxes > 0) {
             reasons.add("the outbox is full, so commands are refused" + ADVICE);
         }
-        if (messages > 0 && !olderHosts.isEmpty()) {
-            reasons.add("the first message needs " + Placement.describeUpgrade(olderHosts));
-        } else if (messageAgeMillis >= STUCK_MILLIS) {
+        if (messageAgeMillis >= STUCK_MILLIS) {
             reasons.add("a message is stuck in the outbox" + ADVICE);
         }
         return reasons;

@@ -220,8 +220,7 @@ public final class HostHealth {
                         ProblemCode.WITNESS.problems(local.node().runtime().witnessProblems()));
                 ExchangeFigures exchange = ExchangeFigures.of(local.node());
                 if (exchange != null) {
-                    reasons.addAll(ProblemCode.EXCHANGE.problems(exchange.reasons(
-                            placement.hasExchange() ? List.of() : plans.possiblyOlderHosts(placement))));
+                    reasons.addAll(ProblemCode.EXCHANGE.problems(exchange.reasons()));
                 }
             } else if (votes && !failed.contains(group.number())) {
                 reasons.add(ProblemCode.CATCHING_UP.problem("the replica is starting"));

@@ -142,8 +142,8 @@ public record NodeHandle<M extends StateMachine>(
     }
 
     @Override
-    public @Nullable String splitObstacle(List<NodeId> olderHosts) {
-        return hasState() ? SplitObstacles.ofReplica(this, host, olderHosts) : null;
+    public @Nullable String splitObstacle() {
+        return hasState() ? SplitObstacles.ofReplica(this, host) : null;
     }
 
     @Override

@@ -46,9 +46,6 @@ public record PlanSubmitter(RunningNode node, PlacementMachine machine, Predicat
             if (plan.isEmpty()) {
                 return CompletableFuture.completedFuture(false);
             }
-            if (plan.needsLevel2() && !read.value().needsLevel2()) {
-                requireThisRelease(read.value(), plan);
-            }
             return node.submitter.submit(PlacementCodec.encode(plan), timeout).thenCompose(result -> {
                 if (PlacementMachine.isAccepted(result)) {
                     return CompletableFuture.completedFuture(true);
@@ -59,26 +56,6 @@ public record PlanSubmitter(RunningNode node, PlacementMachine machine, Predicat
         });
     }
 
-    /** Level 2 of the placement came in the same release as this frame version. */
-    private boolean hasThisRelease(NodeId host) {
-        return host.equals(node.configuration().node())
-                || (isReachable.test(host)
-                        && node.configuration().transport().frameVersion(host) >= FrameFormat.HOST_VERSION);
-    }
 
-    /** Returns the hosts that run an earlier release, or cannot be asked. */
-    List<NodeId> possiblyOlderHosts(Placement placement) {
-        return placement.hostsFailing(this::hasThisRelease);
-    }
 
-    /** The first plan of level 2 would stop each host of an earlier release. */
-    private void requireThisRelease(Placement placement, Plan plan) {
-        List<NodeId> unsure = possiblyOlderHosts(placement);
-        if (!unsure.isEmpty()) {
-            String subject = plan.isLarge()
-                    ? "more than " + PlacementSettings.LEVEL_1_GROUPS_MAX + " groups need"
-                    : "the first " + (plan.concernsSplits() ? "split" : "witness") + " needs";
-            throw new IllegalArgumentException(subject + " " + Placement.describeUpgrade(unsure));
-        }
-    }
 }

@@ -9,7 +9,6 @@ import io.paxos.StateMachine;
 import io.paxos.internal.facade.node.DirectoryProbes;
 import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.placement.HostRecord;
-import io.paxos.internal.model.RevisedSplit;
 import io.paxos.internal.snapshot.StoreArchive;
 import io.paxos.model.NodeId;
 import java.io.IOException;
@@ -32,13 +31,7 @@ final class SplitObstacles {
     }
 
     /** Returns why this replica cannot fork, or null. Reads the disk. */
-    static @Nullable String ofReplica(NodeHandle<?> replica, HostRuntime<?> host, List<NodeId> olderHosts) {
-        if (!olderHosts.isEmpty()
-                && replica.stateMachine() instanceof RevisedSplit store
-                && store.differsFromEarlierSplit()) {
-            return "its schema has a trigger, a virtual table or an action ON DELETE, which version 0.4.0 splits"
-                    + " differently; upgrade " + olderHosts + " first";
-        }
+    static @Nullable String ofReplica(NodeHandle<?> replica, HostRuntime<?> host) {
         String obstacle = ofMachine(replica.stateMachine());
         if (obstacle == null && !(replica.stateMachine() instanceof DiskStateMachine)) {
             MeasuredCapacity<?> sizes = new MeasuredCapacity<>(host);

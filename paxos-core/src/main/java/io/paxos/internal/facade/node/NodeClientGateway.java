@@ -152,7 +152,7 @@ public final class NodeClientGateway implements SessionGateway {
         };
     }
 
-    /** A replica of 0.4.0 would stop at a command with a predecessor. Only this replica's own log excludes one. */
+    /** Only version 2 of the exchange has commands with a predecessor. */
     private boolean allReplicasKnowPredecessors() {
         ExchangeTables tables = exchange.tables();
         return tables != null && tables.isUpgraded();

@@ -195,7 +195,6 @@ public final class NodeStarter {
         try {
             var machine = StateMachineAdapter.of(configuration.stateMachine(), configuration.directory());
             machine.use(initial);
-            machine.probeSnapshotFormats(configuration.settings().options().automaticReleaseMax());
             var rules = new GroupRules(machine, configuration.cluster(), ExchangeLimits.STANDARD);
             var runtime = new NodeRuntime(new NodeComponents(
                     configuration.settings(),

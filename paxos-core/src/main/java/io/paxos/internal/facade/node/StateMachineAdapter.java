@@ -16,7 +16,6 @@ import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.base.jvm.RunningCheck;
-import io.paxos.internal.facade.ReleaseProbe;
 import io.paxos.internal.model.HeapDemand;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.CapturedState;
@@ -47,7 +46,6 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
     private final StateMachine machine;
     private volatile TaskHealth tasks = new TaskHealth(() -> 0); // Until reportTo, no node reads it.
     private InitialState initial = InitialState.UNKNOWN;
-    private boolean keepsOldFormats;
     private long digestFailures;
     private long eventOverflows;
 
@@ -89,17 +87,7 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
                 || demand.snapshotHeapBytes() <= Runtime.getRuntime().maxMemory();
     }
 
-    @Override
-    public boolean keepsOldSnapshotFormats() {
-        return keepsOldFormats;
-    }
 
-    /** Call it before the node starts, while the state machine has applied nothing. */
-    void probeSnapshotFormats(int automaticReleaseMax) {
-        int release = release();
-        keepsOldFormats =
-                automaticReleaseMax == 0 && release > 1 && ReleaseProbe.findsUseIn(machine::snapshot, release);
-    }
 
     private static List<String> describeShortage(long neededBytes, long heapBytesMax) {
         return neededBytes <= heapBytesMax

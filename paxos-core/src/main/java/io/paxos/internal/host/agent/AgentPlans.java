@@ -58,14 +58,9 @@ final class AgentPlans {
             reportWrongRole("run host add " + self + " HOST:PORT --witness, or drain it");
             return null;
         }
-        List<NodeId> unsure = placement.hostsFailing(ports::hasThisRelease);
         try {
-            Plan plan = new PlacementPlanner(placement, ports::isReachable).addWitness(self, "", "");
-            if (placement.needsLevel2() || unsure.isEmpty()) {
-                return plan;
-            }
-            reportWrongRole("the first witness needs " + Placement.describeUpgrade(unsure));
-        } catch (IllegalArgumentException refused) {
+ return new PlacementPlanner(placement, ports::isReachable).addWitness(self, "", "");
+ } catch (IllegalArgumentException refused) {
             reportWrongRole(String.valueOf(refused.getMessage()));
         }
         return null;

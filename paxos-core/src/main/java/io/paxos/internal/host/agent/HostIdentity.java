@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * formatting it.
  *
  * @param founding the founding of the placement that the host's replicas belong to; {@link FoundingId#NONE} at first
- * @param usesReservations whether replicas may be {@linkplain Reservation reserved}. Release 0.4.0 would count them as
- *     lost, so the file then has version 3, which that release refuses
+ * @param usesReservations whether replicas may be {@linkplain Reservation reserved}. The file then has version 3
  */
 public record HostIdentity(ClusterId cluster, NodeId node, FoundingId founding, boolean usesReservations) {
     private static final String FILE = "identity";
@@ -88,13 +87,6 @@ public record HostIdentity(ClusterId cluster, NodeId node, FoundingId founding, 
         return bound;
     }
 
-    /** Lets release 0.4.0 open the locked directory. Call it after all reservations are redeemed. */
-    public static void endReservations(Storage root) throws IOException {
-        HostIdentity stored = read(root);
-        if (stored != null && stored.usesReservations) {
-            new HostIdentity(stored.cluster, stored.node, stored.founding, false).write(root);
-        }
-    }
 
     ByteBuffer encode() {
         byte[] name = cluster.name().getBytes(StandardCharsets.US_ASCII);

@@ -52,8 +52,6 @@ public interface HostPorts {
 
     boolean isReachable(NodeId host);
 
-    /** Returns whether the host is reachable, and reads all levels of the placement. */
-    boolean hasThisRelease(NodeId host);
 
     CapacitySource capacity();
 

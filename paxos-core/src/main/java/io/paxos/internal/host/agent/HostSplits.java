@@ -206,7 +206,7 @@ final class HostSplits {
         HostedNode parentNode = parent == null ? null : parent.node();
         Founding founding = origin.founding();
         if (founding == null) {
-            return mayFormat(birth, child, parentNode, placement);
+            return mayFormat(birth, child, parentNode);
         }
         countAttempt(birth, parent);
         if (!birth.isPermitted.isDone()) {
@@ -268,11 +268,10 @@ final class HostSplits {
                         : lost + " cannot be reached, and a witness has no copy of the state");
     }
 
-    private boolean mayFormat(Birth birth, LocalReplica child, @Nullable HostedNode parent, Placement placement) {
-        if (birth.obstacle == null && parent != null && parent.status().ready()) {
-            List<NodeId> olderHosts = olderHostsIn(placement);
+    private boolean mayFormat(Birth birth, LocalReplica child, @Nullable HostedNode parent) {
+ if (birth.obstacle == null && parent != null && parent.status().ready()) {
             birth.obstacle = ports.runInBackground(
-                            () -> Objects.requireNonNullElse(parent.splitObstacle(olderHosts), ""))
+                            () -> Objects.requireNonNullElse(parent.splitObstacle(), ""))
                     .exceptionally(ReplicaWork::describe);
         }
         if (birth.obstacle == null || !birth.obstacle.isDone()) {
@@ -282,16 +281,6 @@ final class HostSplits {
         return birth.failure.isEmpty();
     }
 
-    /**
-     * Returns the hosts that may run version 0.4.0. Those outside the group count too, because a new replica can replay
-     * the split. A host that has never run a replica may not have stated its version yet.
-     */
-    private List<NodeId> olderHostsIn(Placement placement) {
-        return placement.hostsFailing(host -> host.equals(self)
-                || placement.isWitness(host)
-                || !placement.hasDirectories(host)
-                || Objects.requireNonNull(placement.hosts().get(host)).knowsExchange2());
-    }
 
     /** Returns what the placement must learn about a replica of an unborn child, or null. */
     @Nullable

@@ -91,13 +91,9 @@ public interface HostedNode {
     /** Sets the action that wakes the replica's courier. It runs only when there is work. */
     default void setCourier(Runnable wake) {}
 
-    /**
-     * Returns why the replica cannot fork, or null. It may read the disk, so call it in the background.
-     *
-     * @param olderHosts the hosts that may apply the split with version 0.4.0
-     */
+    /** Returns why the replica cannot fork, or null. It may read the disk, so call it in the background. */
     @Nullable
-    String splitObstacle(List<NodeId> olderHosts);
+    String splitObstacle();
 
     /** Begins a snapshot, unless one is in progress. */
     default void requestSnapshot() {}

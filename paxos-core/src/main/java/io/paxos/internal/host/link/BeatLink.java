@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * The beats between this host and one peer.
  * <pre>
  *   SILENT ── a beat answers a new own beat ──▶ ALIVE ── no beat, or no new answer, within the timeout ──▶ SILENT
- *   any ── the peer connects with a release without beats ──▶ OLD
  *   ALIVE ── the transport reports that the peer's process has ended ──▶ SILENT
  * </pre>
  *
@@ -28,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class BeatLink {
     enum State {
         SILENT,
-        ALIVE,
-        OLD
+        ALIVE
     }
 
     private static final int BEATS_PER_ROUND_MAX = 64;
@@ -109,10 +107,10 @@ final class BeatLink {
     }
 
     /** Returns whether the state has changed. A longer timeout alone never ends a silence. */
-    boolean updateState(boolean isOld, long timeoutMillis, long nowMillis) {
+    boolean updateState(long timeoutMillis, long nowMillis) {
         State before = state;
         boolean isAlive = nowMillis - receivedMillis < timeoutMillis && nowMillis - answeredMillis < 2 * timeoutMillis;
-        state = isOld ? State.OLD : isAlive ? State.ALIVE : State.SILENT;
+        state = isAlive ? State.ALIVE : State.SILENT;
         if (state != State.ALIVE) {
             answeredMillis = NEVER;
         }

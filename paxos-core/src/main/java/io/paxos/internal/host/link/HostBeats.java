@@ -161,10 +161,8 @@ public final class HostBeats {
     /** Group 0 needs no permit, so that other groups cannot stall the placement. */
     public synchronized HostView view(int group, List<NodeId> peers, List<NodeId> leaderOrder) {
         SortedMap<NodeId, Claim> claims = new TreeMap<>();
-        boolean hasOldHost = false;
         for (NodeId peer : peers) {
             BeatLink link = linkTo(peer);
-            hasOldHost |= link.state() == BeatLink.State.OLD;
             Claim claim = link.claimOf(group);
             if (claim != null) {
                 claims.put(peer, claim);
@@ -173,8 +171,7 @@ public final class HostBeats {
         int replicasMin = claims.values().stream().anyMatch(Claim::isDormant) ? DORMANT_PEER_REPLICAS_MIN : 0;
         long unrecordedMillisMax =
                 HostView.unrecordedMillisMaxOf(group, Math.max(replicasMin, running.size() + dormant.size()));
-        return new HostView(
-                claims, hasOldHost, load, leaderOrder, group != 0, unrecordedMillisMax, dormantTimes.get(group));
+        return new HostView(claims, false, load, leaderOrder, group != 0, unrecordedMillisMax, dormantTimes.get(group));
     }
 
     /** Returns the highest load of this host and its live peers. */
@@ -197,7 +194,7 @@ public final class HostBeats {
     synchronized boolean onPeerEnded(NodeId peer, long boot) {
         BeatLink link = links.get(peer);
         boolean isCurrent = link == null || link.onEnded(boot);
-        if (link != null && isCurrent && link.updateState(false, timeoutMillis(false), nowMillis)) {
+        if (link != null && isCurrent && link.updateState(timeoutMillis(false), nowMillis)) {
             notifyReplicasOf(peer);
         }
         return isCurrent;
@@ -224,15 +221,14 @@ public final class HostBeats {
         List<Addressed> due = new ArrayList<>();
         links.forEach((peer, link) -> {
             boolean isReachable = transport.isReachable(peer);
-            boolean isOld = isReachable && transport.frameVersion(peer) < FrameFormat.HOST_VERSION;
             if (backlogged.contains(peer)) {
                 link.onBacklog(millis);
             }
             long delayMillis = Backlog.boundedMillis(congested.getOrDefault(peer, Duration.ZERO));
-            if (link.updateState(isOld, Math.max(timeoutMillis(isReachable), delayMillis), millis)) {
+            if (link.updateState(Math.max(timeoutMillis(isReachable), delayMillis), millis)) {
                 notifyReplicasOf(peer);
             }
-            if (isReachable && !isOld) {
+            if (isReachable) {
                 link.poll(timing, own, millis).forEach(beat -> due.add(new Addressed(peer, beat)));
             }
         });

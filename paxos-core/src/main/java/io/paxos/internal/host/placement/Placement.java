@@ -153,17 +153,7 @@ public record Placement(
         return found != null && found.plan().goal() == PlannedHost.Goal.ABANDON;
     }
 
-    /** Returns the hosts that fail the check, except the abandoned ones. */
-    public List<NodeId> hostsFailing(Predicate<NodeId> check) {
-        return hosts.keySet().stream()
-                .filter(host -> !isAbandoned(host) && !check.test(host))
-                .toList();
-    }
 
-    /** Names the remedies for {@linkplain #hostsFailing hosts} that may run an earlier release. */
-    public static String describeUpgrade(List<NodeId> hosts) {
-        return "this release on all hosts; start or upgrade " + hosts + ". Drain a lost host with --force";
-    }
 
     /** Returns whether an operator has allowed the host's new directories to vote. */
     public boolean isBeingReplaced(NodeId host) {

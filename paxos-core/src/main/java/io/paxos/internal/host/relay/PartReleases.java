@@ -143,21 +143,9 @@ public final class PartReleases {
 
     /** Learns why the group lacks the release. The reason is empty if the group has it, and null after a timeout. */
     private void send(Question question) {
-        Consumer<@Nullable String> completion = reason -> onAnswer(question, reason);
-        long nowMillis = exchange.transactions().nowMillis();
-        GroupRecord listed =
-                exchange.isClosed() ? null : parts.ports().placement().groups().get(question.group);
-        GroupRecord.Log log = listed == null ? null : listed.log();
-        if (listed != null && log != null && ReleaseSurvey.isNeededFor(listed, parts)) {
-            new ReleaseSurvey(exchange, parts, question.release, completion).begin(listed, log, nowMillis);
-        } else {
-            byte[] request = FieldBuffer.empty()
-                    .putByte(ASK_RELEASE)
-                    .putInt(question.release)
-                    .toArray();
-            long deadlineMillis = nowMillis + parts.settings().answerMillis();
-            exchange.call(question.group, request, deadlineMillis, answer -> completion.accept(reasonIn(answer)));
-        }
+        byte[] request = FieldBuffer.empty().putByte(ASK_RELEASE).putInt(question.release).toArray();
+ long deadlineMillis = exchange.transactions().nowMillis() + parts.settings().answerMillis();
+ exchange.call(question.group, request, deadlineMillis, answer -> onAnswer(question, reasonIn(answer)));
     }
 
     private synchronized void onAnswer(Question question, @Nullable String reason) {

@@ -35,11 +35,9 @@ public interface RelayPorts {
 
     boolean isReachable(NodeId host);
 
-    /** Returns whether the host's release knows {@link Message.Relayed}. */
-    boolean canRelay(NodeId host);
 
-    /** Returns whether a reachable host knows version 2 of the exchange. */
-    boolean knowsExchange2(NodeId host);
+    /** Returns whether new transactions and messages use version 2 of the exchange. */
+ boolean writesExchange2();
 
     void send(NodeId to, Message.Relayed message);
 

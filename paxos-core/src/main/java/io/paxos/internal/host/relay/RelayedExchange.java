@@ -167,25 +167,13 @@ public final class RelayedExchange {
         return replica.exchange().awaitTurn(QueuedRequest.decode(fields), () -> reply.answer(new byte[0]));
     }
 
-    /**
-     * Asks the placement to enable the exchange, unless it has. An older release would stop at its first command.
-     *
-     * @return the hosts that prevent this, because they may run an older release
-     */
-    public List<NodeId> enable() {
+    /** Asks the placement to enable the exchange, unless it has. */
+    public void enable() {
         Placement placement = ports.placement();
-        if (placement.hasExchange() || placement.settings() == null) {
-            return List.of();
-        }
-        List<NodeId> unsure = placement.hosts().keySet().stream()
-                .filter(host -> !host.equals(parts.self()) && !placement.isAbandoned(host))
-                .filter(host -> !ports.isReachable(host) || !ports.canRelay(host))
-                .toList();
-        if (unsure.isEmpty() && nowMillis >= nextEnablingMillis) {
+        if (!placement.hasExchange() && placement.settings() != null && nowMillis >= nextEnablingMillis) {
             nextEnablingMillis = nowMillis + parts.settings().timeoutMillis();
             ports.enableExchange();
         }
-        return unsure;
     }
 
     private void confirm(Consumer<Boolean> result) {
@@ -210,7 +198,8 @@ public final class RelayedExchange {
 
         @Override
         public boolean ensureEnabled() {
-            return enable().isEmpty() && ports.placement().hasExchange();
+            enable();
+ return ports.placement().hasExchange();
         }
 
         @Override
@@ -271,15 +260,15 @@ public final class RelayedExchange {
                 long deadlineMillis,
                 Consumer<Routes> onLoaded,
                 Consumer<CommandOutcome.Refused> onFailed) {
-            List<NodeId> unsure = isClosed ? List.of() : enable();
             if (isClosed) {
-                onFailed.accept(Relay.CLOSED);
-            } else if (!mustBeCurrent && ports.placement().hasExchange()) {
+ onFailed.accept(Relay.CLOSED);
+ return;
+ }
+ enable();
+ if (!mustBeCurrent && ports.placement().hasExchange()) {
                 onLoaded.accept(this);
             } else if (nowMillis >= deadlineMillis) {
-                String detail = unsure.isEmpty()
-                        ? "the placement did not answer in time"
-                        : "the first transaction needs " + Placement.describeUpgrade(unsure);
+                String detail = "the placement did not answer in time";
                 onFailed.accept(new CommandOutcome.Refused(CommandOutcome.Reason.NO_LEADER, detail));
             } else if (ports.placement().hasExchange()) {
                 confirm(isConfirmed -> schedule(

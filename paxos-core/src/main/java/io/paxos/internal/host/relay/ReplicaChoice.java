@@ -74,10 +74,7 @@ final class ReplicaChoice {
         if (host.equals(parts.self())) {
             return null;
         }
-        if (!parts.ports().isReachable(host)) {
-            return "it is unreachable";
-        }
-        return parts.ports().canRelay(host) ? null : "it runs an older release; upgrade it";
+        return parts.ports().isReachable(host) ? null : "it is unreachable";
     }
 
     void onFailed(NodeId host, String reason, long nowMillis) {

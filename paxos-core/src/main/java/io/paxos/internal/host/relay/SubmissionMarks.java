@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds to a transaction what only a host knows: whether all hosts know version 2 of the exchange, and whether its last
+ * Adds to a transaction what only a host knows: the version of the exchange, and whether its last
  * group serves. So clients of every release get the same rules. Thread-safe.
  */
 public record SubmissionMarks(NodeId self, RelayPorts ports) {
@@ -28,19 +28,9 @@ public record SubmissionMarks(NodeId self, RelayPorts ports) {
         return ExchangeCodec.encode(new Submission(parts, submission.seniority(), mayDelegate), isVersion2);
     }
 
-    /** A connection shows an upgrade or a rollback at once. The placement knows what a host ran before it stopped. */
     boolean allowsVersion2() {
-        Placement placement = ports.placement();
-        for (HostRecord host : placement.hosts().values()) {
-            NodeId node = host.node();
-            boolean knows =
-                    node.equals(self) || (ports.isReachable(node) ? ports.knowsExchange2(node) : host.knowsExchange2());
-            if (!knows && !placement.isAbandoned(node)) {
-                return false;
-            }
-        }
-        return placement.settings() != null;
-    }
+ return ports.writesExchange2() && ports.placement().settings() != null;
+ }
 
     /** A wrong answer costs only time: the coordinator's lock stays until the deciding group answers. */
     private boolean seemsToServe(int group) {

@@ -102,7 +102,6 @@ public record HostFiles(
                 for (Reservation reservation : require(directory).reservations.values()) { // Listed under the lock.
                     reservation.redeem(storage, cluster, host);
                 }
-                HostIdentity.endReservations(new FileStorage(directory));
                 storage.deleteUnusedLocks();
             }
         } catch (IOException failed) {

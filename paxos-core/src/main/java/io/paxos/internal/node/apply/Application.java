@@ -66,10 +66,6 @@ public interface Application {
         return true;
     }
 
-    /** Returns whether {@link #capture(int)} is known to depend on the agreed release. Any thread may call this. */
-    default boolean keepsOldSnapshotFormats() {
-        return false;
-    }
 
     /** Like {@link #capture()}, in a format that every member with the agreed release reads. */
     default CapturedState capture(int agreedRelease) {

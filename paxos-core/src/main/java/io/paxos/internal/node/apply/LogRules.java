@@ -102,7 +102,7 @@ public interface LogRules {
     /** Returns the payload of a command that delivers the log's messages to itself, or null. May call validation. */
     byte @Nullable [] nextDelivery(int commandBytesMax);
 
-    /** Returns the delivery for a log whose members all run this library. The driver's thread calls this. */
+    /** Returns the delivery in the version that a lone log writes. The driver's thread calls this. */
     byte[] inNewestFormat(byte[] delivery);
 
     /**

@@ -159,7 +159,7 @@ public final class Driver {
         this.workers = workers;
         Timing timing = options.timing();
         this.clock = new PauseAwareClock(timing.electionTimeoutMinMillis(), timing.heartbeatMillis());
-        this.filter = new FrameFilter(self.node(), peer -> ports.frameVersion(peer) >= FrameFormat.MEMBERSHIP_VERSION);
+        this.filter = new FrameFilter(self.node());
         this.disk = new DiskMonitor(options, clock);
         this.outbox = new FrameSender(recovered, ports);
         this.time = new DriverTime(self.node(), outbox::send);
@@ -589,8 +589,7 @@ public final class Driver {
     /** On the leader of a lone log, submits a delivery of its messages, unless one is pending. */
     public void submitDelivery(byte[] payload, int requiredRelease, LogRules rules) {
         if (isLeading() && agreement().admitsMessages(requiredRelease)) {
-            boolean isCurrent = agreement().allRunThisLibrary();
-            var unused = session.submitExchange(isCurrent ? rules.inNewestFormat(payload) : payload);
+            var unused = session.submitExchange(rules.inNewestFormat(payload));
         }
     }
 

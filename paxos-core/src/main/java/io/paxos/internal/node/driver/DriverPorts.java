@@ -27,7 +27,7 @@ public interface DriverPorts {
     /** The highest frame version that can be sent to the node. */
     int frameVersion(NodeId node);
 
-    /** Whether the transport seems to reach the node. Otherwise its {@link #frameVersion} is the last one, or 1. */
+    /** Whether the transport seems to reach the node. Otherwise its {@link #frameVersion} is the last one, or 7. */
     boolean isReachable(NodeId node);
 
     /** See {@link io.paxos.transport.Transport#backloggedPeers}. */

@@ -46,7 +46,7 @@ public final class DriverTime {
         return time.clock();
     }
 
-    /** Returns whether this log's batches get a time of day, now or once all members know it. */
+    /** Returns whether this log's batches get a time of day, now or after the first comparison. */
     boolean hasCommitTime() {
         return time.clock().isWanted() && time.hasCommitTime();
     }
@@ -63,8 +63,7 @@ public final class DriverTime {
     }
 
     /**
-     * A joining node trusts no voter until it has learned of its own addition. Before that, it can lack a member of an
-     * earlier release, and take the founders for the majority.
+     * A joining node trusts no voter until it has learned of its own addition. Before that, it can lack members, and take the founders for the majority.
      */
     public void compareClocks(KnownMembers members, MemberId member, long nowMillis) {
         MembershipHistory history = members.history();

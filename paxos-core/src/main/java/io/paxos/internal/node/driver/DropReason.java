@@ -8,11 +8,6 @@ public enum DropReason {
      * cluster.
      */
     OTHER_FOUNDING,
-    /**
-     * The sender tries to lead, and this node refuses to vote for it. The cluster has enabled membership changes, which
-     * the sender's version does not support.
-     */
-    NO_VOTE,
     /** The frame belongs to another consensus group. A node hosts only group 0. */
     OTHER_GROUP,
     /** The frame comes from an earlier process of a sender that has since restarted. */

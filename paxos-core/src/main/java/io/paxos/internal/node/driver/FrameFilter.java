@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  *       (founding) or joining a cluster are exempt.
  *   <li>The sender need not be a known member, because this node may have missed a membership change. The core decides
  *       whose votes count.
- *   <li>Once membership changes are enabled, only nodes that support them may lead. An older library version would
- *       count the wrong voters.
  *   <li>Once a member has restarted, frames from its previous process are dropped.
  *   <li>While the write backlog is too large, frames with values are dropped. Only the newest catch-up page is
  *       deferred instead, because its loss would stall the catch-up for an election timeout.
@@ -40,13 +38,10 @@ public final class FrameFilter {
     private @Nullable Map<DropReason, Long> droppedCopy;
     private final TreeMap<MemberId, Long> highestBoots = new TreeMap<>();
 
-    private final Predicate<NodeId> supportsChanges;
     private boolean changesEnabled;
     private @Nullable Frame deferredPage;
 
-    /** @param supportsChanges whether a peer runs a version with membership changes */
-    FrameFilter(NodeId self, Predicate<NodeId> supportsChanges) {
-        this.supportsChanges = supportsChanges;
+    FrameFilter(NodeId self) {
         this.self = self;
         for (DropReason reason : DropReason.values()) {
             dropped.put(reason, 0L);
@@ -144,11 +139,6 @@ public final class FrameFilter {
         if (!isAboutFounding(frame.message()) && !isDeclarationOfNewNode(frame, founding)) {
             if (founding == null || !frame.founding().equals(founding.id())) {
                 return DropReason.OTHER_FOUNDING;
-            }
-            if (changesEnabled
-                    && isAttemptToLead(frame.message())
-                    && !supportsChanges.test(frame.sender().node())) {
-                return DropReason.NO_VOTE;
             }
         }
         Long known = highestBoots.get(frame.sender());

@@ -39,11 +39,7 @@ public final class FrameSender {
         this.ports = ports;
     }
 
-    /** Sends the message if the receiver supports the frame version that it needs. Otherwise drops it. */
     public void send(NodeId to, Message message) {
-        if (!canRead(to, message)) {
-            return;
-        }
         Founding durable = founding;
         FoundingId id = durable == null ? FoundingId.NONE : durable.id();
         ports.send(to, new Frame(id, 0, self, boot, withSnapshotProgress(message)));
@@ -86,9 +82,4 @@ public final class FrameSender {
         return founding;
     }
 
-    /** Returns whether the receiver's release is known to read such a message. */
-    public boolean canRead(NodeId receiver, Message message) {
-        int version = FrameFormat.versionOf(message);
-        return version == 1 || ports.frameVersion(receiver) >= version;
-    }
 }

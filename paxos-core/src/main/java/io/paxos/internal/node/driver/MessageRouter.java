@@ -2,7 +2,6 @@
 package io.paxos.internal.node.driver;
 
 import io.paxos.internal.message.Message;
-import io.paxos.internal.message.Message.AppliedDigest;
 import io.paxos.internal.message.Message.Heartbeat;
 import io.paxos.internal.message.Message.SnapshotPiece;
 import io.paxos.internal.message.Message.SnapshotRequest;
@@ -120,8 +119,7 @@ final class MessageRouter {
         } else if (message instanceof Message.Receiving) {
             backlogs.report(from.node());
             commandFeeder.onOutboundBacklog(from.node());
-        } else if (!(message instanceof AppliedDigest
-                        || message instanceof Message.Beat
+        } else if (!(message instanceof Message.Beat
                         || (message instanceof Message.Declaration && outbox.founding() != null)
                         || message instanceof Message.Relayed)
                 && !duties.take(from, message)) {

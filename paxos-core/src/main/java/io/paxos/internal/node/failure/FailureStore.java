@@ -144,11 +144,4 @@ public final class FailureStore {
                 .writeTo(directory, FailureFile.NAME, !archives.isEmpty());
     }
 
-    /** Merges the archives into the main file, so that version 0.5.0 of the library can start on this directory. */
-    public void close() throws IOException {
-        if (!archives.isEmpty()) {
-            content().writeTo(directory);
-            deleteArchivesUpTo(Long.MAX_VALUE);
-        }
-    }
 }

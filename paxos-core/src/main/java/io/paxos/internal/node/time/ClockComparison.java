@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
  * Asks the voters for their time of day, and gives the {@link CommitClock} a verdict on this machine's clock. A round
  * trip bounds each reading from both sides, so a delayed message never makes a good clock look wrong.
  *
- * <p>An answer also proves that its sender knows commit time. Once all members have answered, it is switched on.
+ * <p>The first verdict switches commit time on.
  *
  * <p>Used by one thread at a time.
  */
@@ -68,7 +68,7 @@ public final class ClockComparison {
         clock.onComparisonBegins();
         var request = new ClockReading(clock.source.monotonicMicros(), 0);
         for (NodeId member : members) {
-            if (voters.contains(member) || clock.seenMicros() == 0) {
+            if (voters.contains(member)) {
                 outbox.accept(member, request);
             }
         }
@@ -129,9 +129,7 @@ public final class ClockComparison {
             recent.sort(Comparator.comparingLong(Reading::lowMicros).reversed());
             clock.verdict = new CommitClock.Verdict(nowMicros, recent.get(majority - 1).lowMicros, true);
         }
-        clock.uninformed =
-                members.stream().filter(member -> !readings.containsKey(member)).toList();
-        if (clock.uninformed.isEmpty() && clock.seenMicros() == 0) {
+        if ( clock.seenMicros() == 0) {
             clock.observe(clock.confirmedMicros());
         }
     }

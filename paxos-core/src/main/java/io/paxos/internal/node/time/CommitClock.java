@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The clock from which the leaders of one process take their timestamps. Thread-safe.
  *
  * <pre>
- *   off ── a setting, or transactions ──▶ wanted ── all members know commit time ──▶ on
+ *   off ── a setting, or transactions ──▶ wanted ── a majority confirms a clock ───▶ on
  *    └───────────────── a time arrives in the log or from another member ───────────────┘
  * </pre>
  *
@@ -63,8 +63,6 @@ public final class CommitClock {
     /** Null until a majority has answered. */
     volatile @Nullable Verdict verdict;
 
-    /** The members that may run an earlier release. */
-    volatile List<NodeId> uninformed = List.of();
 
     public CommitClock(TimeSettings settings, TimeSource source) {
         this.source = source;
@@ -80,7 +78,7 @@ public final class CommitClock {
         return clock;
     }
 
-    /** Switches commit time on, once all members know it. */
+    /** Switches commit time on, once a majority confirms a clock. */
     public void want() {
         isWanted = true;
     }
@@ -227,9 +225,6 @@ public final class CommitClock {
     public List<String> problems() {
         if (!isWanted || isHolding()) {
             return List.of();
-        }
-        if (seenMicros == 0 && !uninformed.isEmpty()) {
-            return List.of("commit time needs this release on all members; start or upgrade " + uninformed);
         }
         if (verdict == null) {
             return List.of("no majority of the voters confirms the clock, so commit time is stalled;"

@@ -221,6 +221,5 @@ final class FailureMemory implements CallGuard {
     /** Completes the files for the next process. Nothing may be applied afterwards. */
     void close() throws IOException {
         progress.close(log.integrity().isIntact() || isFailureRecorded);
-        store.close();
     }
 }

@@ -89,9 +89,6 @@ public final class NodeCore {
                         environment.limits()::shareAgreedRelease,
                         environment.releases());
         driver.formats().connect(applier.log().state()::usesNewFormats, environment.hasPlacementSwitched());
-        if (applier.log().application().keepsOldSnapshotFormats()) {
-            driver.agreement().requireRise();
-        }
         driver.agreement().searchIfNeeded(applier.log().usedRelease());
         if (environment.isAlone()) {
             applier.deliverAloneUpTo(commandBytesMax);

@@ -84,7 +84,7 @@ public final class ReleaseFile {
                 .putInt(seen.ownRelease())
                 .putInt(seen.release())
                 .putInt(seen.automaticMax())
-                .putBoolean(seen.knowsRises()));
+                .putBoolean(true)); // The member knows rises. Version 0.6.0 reads this flag.
         ByteBuffer file = ByteBuffer.wrap(out.putInt(0).toArray());
         int end = file.limit() - Integer.BYTES;
         return file.putInt(end, Crc32c.of(file, 0, end));
@@ -100,8 +100,11 @@ public final class ReleaseFile {
         try {
             return FieldBuffer.read(file.slice(start, end - start), in -> {
                 boolean isOwn = in.getText().equals(cluster);
-                List<Seen> reports = in.getList(() ->
-                        new Seen(new NodeId(in.getInt()), in.getInt(), in.getInt(), in.getInt(), in.getBoolean()));
+                List<Seen> reports = in.getList(() -> {
+ var seen = new Seen(new NodeId(in.getInt()), in.getInt(), in.getInt(), in.getInt());
+ in.getBoolean(); // Only version 0.6.0 uses the flag.
+ return seen;
+ });
                 return isOwn ? reports : List.of();
             });
         } catch (MalformedFrameException malformed) {

@@ -192,14 +192,11 @@ class AcrossGroupsOperationsTest {
     }
 
     @Test
-    void aStoppedHostPreventsTheFirstMessageUntilTheOutboxIsFull() {
-        try (var hosts = TestHostCluster.<Accounts>builder(group -> new Accounts())
-                .hosts(3)
-                .groups(2)
-                .configure(builder -> builder.meteredGroupsMax(1))
-                .start()) {
-            PaxosHost<Accounts> host = hosts.host(1);
-            hosts.stop(hosts.host(3));
+    void aStoppedTargetFillsTheOutbox() {
+ try (var hosts = TestHostCluster.<Accounts>builder(group -> new Accounts()).hosts(3).groups(2)
+ .configure(builder -> builder.replicas(1).meteredGroupsMax(1)).start()) {
+ PaxosHost<Accounts> host = hosts.host(2);
+ hosts.stop(hosts.host(1));
             for (int sent = 0; sent < STANDARD.outboxMessagesMax(); sent += 1_024) {
                 Stream.generate(() -> host.submit(send(CAT, 1, ANN)))
                         .limit(1_024)
@@ -210,7 +207,6 @@ class AcrossGroupsOperationsTest {
             hosts.await("the outbox is full", () -> metric(host, "group.outbox.full.other") == 1);
             String health = host.health().toString();
             assertTrue(health.contains("group 2: the outbox is full"), health);
-            assertTrue(health.contains("needs this release on all hosts; start or upgrade [n3]"), health);
             assertTrue(host.isReady());
             assertTrue(RunningServers.of(host)
                     .listTransactions(TIMEOUT)
@@ -226,7 +222,7 @@ class AcrossGroupsOperationsTest {
         var figures =
                 new ExchangeFigures(0, 0, 0, 0, 1, ExchangeFigures.STUCK_MILLIS, 0, ExchangeFigures.NONE.totals());
 
-        assertEquals(List.of("a message is stuck in the outbox; run transaction list"), figures.reasons(List.of()));
+        assertEquals(List.of("a message is stuck in the outbox; run transaction list"), figures.reasons());
     }
 
     @Test

@@ -10,7 +10,7 @@ final class ExchangeFiguresTest {
 
     private static List<String> reasonsOfLock(long ageMillis, int undecided) {
         var figures = new ExchangeFigures(1, ageMillis, 1, undecided, 0, 0, 0, ExchangeFigures.NONE.totals());
-        return ExchangeFigures.NONE.merge(figures).reasons(List.of());
+        return ExchangeFigures.NONE.merge(figures).reasons();
     }
 
     @Test

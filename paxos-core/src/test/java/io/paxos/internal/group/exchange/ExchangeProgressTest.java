@@ -35,14 +35,14 @@ class ExchangeProgressTest {
 
     @Test
     void twoFullOutboxesDrainOnceAllHostsKnowVersion2() {
-        cluster.hasOldHost = true;
+        cluster.writesVersion1 = true;
         cluster.submit("100 sends 10 of 200 sends 5 of 100 note");
         cluster.submit("200 sends 10 of 100 sends 5 of 200 note");
         cluster.runFor(5);
         assertEquals(List.of(10, 10, 0, 0, 0, 0), cluster.outboxSizes());
         assertTrue(cluster.hasOnlyVersion1());
 
-        cluster.hasOldHost = false;
+        cluster.writesVersion1 = false;
         cluster.runFor(10);
 
         assertDrained();
@@ -255,8 +255,8 @@ class ExchangeProgressTest {
     }
 
     @Test
-    void nextToAnOldHostTheLeadersFinishAllWorkInVersion1() {
-        cluster.hasOldHost = true;
+    void theLeadersFinishAllWorkInVersion1() {
+        cluster.writesVersion1 = true;
         cluster.submit("100 sends 20 of 200 note");
         cluster.split(1, 7);
         IntStream.range(0, 4).forEach(i -> cluster.begin(300 + i + " a", 200 + i + " " + LARGE));
@@ -268,8 +268,8 @@ class ExchangeProgressTest {
     }
 
     @Test
-    void noGroupIsUpgradedWhileAHostMayRunAnOlderRelease() {
-        cluster.hasOldHost = true;
+    void noGroupIsUpgradedWhileTheHostsWriteVersion1() {
+        cluster.writesVersion1 = true;
         cluster.fail(3);
         cluster.submit("100 sends 1 of 300 note");
         cluster.split(1, 7);

@@ -97,7 +97,7 @@ final class QueuedTransfersTest {
 
     @Test
     void aCourierOfUpgradedTablesUsesVersion2WhateverItsHostKnows() {
-        cluster.hasOldHost = true;
+        cluster.writesVersion1 = true;
 
         cluster.begin("100 a", "200 b");
         cluster.runFor(1);

@@ -45,7 +45,7 @@ final class ScriptedCluster {
     /** The commands that the couriers have brought into any log. */
     final List<ExchangeCommand> logged = new ArrayList<>();
 
-    boolean hasOldHost;
+    boolean writesVersion1;
 
     /** Whether new transactions have the marks of version 2 that let their last group decide. */
     boolean delegates;
@@ -249,7 +249,7 @@ final class ScriptedCluster {
 
         @Override
         public boolean allowsVersion2() {
-            return !hasOldHost;
+            return !writesVersion1;
         }
 
         @Override

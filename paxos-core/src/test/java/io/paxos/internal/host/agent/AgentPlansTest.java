@@ -29,33 +29,16 @@ class AgentPlansTest implements PlainHostPorts {
 
     private final AgentPlans ofWitness = new AgentPlans(n(3), FIRST_HOST.asWitness(), this);
     private final List<String> problems = new ArrayList<>();
-    private List<NodeId> older = List.of();
     private List<NodeId> unreachable = List.of();
 
     @Test
-    void theFirstWitnessWaitsForTheUpgradeOfAllHosts() {
-        older = nodes(2);
-        assertNull(ofWitness.next(PLANNED, false));
-        assertNull(ofWitness.next(PLANNED, false));
-
-        older = nodes();
+    void aFirstHostThatRunsAsAWitnessCorrectsItsRole() {
         Placement corrected = accepted(PLANNED, ofWitness.next(PLANNED, false));
         assertTrue(corrected.isWitness(n(3)));
         assertNull(ofWitness.next(corrected, false));
-        assertEquals(
-                List.of(
-                        "n3 runs as a witness, but is planned as a full host: the first witness needs this release"
-                                + " on all hosts; start or upgrade [n2]. Drain a lost host with --force",
-                        ""),
-                problems);
+        assertEquals(List.of(), problems.stream().filter(problem -> !problem.isEmpty()).toList());
     }
 
-    @Test
-    void aFurtherWitnessDoesNotAskForTheReleases() {
-        Placement placement = plan(planned(4, 0, 1, 3), planner -> planner.addWitness(n(4), "", ""));
-        older = nodes(2);
-        assertTrue(accepted(placement, ofWitness.next(placement, false)).isWitness(n(3)));
-    }
 
     @Test
     void aLaterHostOnlyReportsAWrongRole() {
@@ -102,10 +85,6 @@ class AgentPlansTest implements PlainHostPorts {
         return !unreachable.contains(host);
     }
 
-    @Override
-    public boolean hasThisRelease(NodeId host) {
-        return !older.contains(host);
-    }
 
     @Override
     public void onRoleProblem(String problem) {

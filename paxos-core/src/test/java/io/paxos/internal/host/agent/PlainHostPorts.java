@@ -8,10 +8,6 @@ import org.jspecify.annotations.Nullable;
 /** The ports of a host that has no limits, and never makes a replica dormant. */
 public interface PlainHostPorts extends HostPorts {
 
-    @Override
-    default boolean hasThisRelease(NodeId host) {
-        return isReachable(host);
-    }
 
     @Override
     default CapacitySource capacity() {

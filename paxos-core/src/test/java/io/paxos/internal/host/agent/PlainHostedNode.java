@@ -31,7 +31,7 @@ public interface PlainHostedNode extends HostedNode {
     }
 
     @Override
-    default @Nullable String splitObstacle(List<NodeId> olderHosts) {
+    default @Nullable String splitObstacle() {
         return "it cannot split";
     }
 

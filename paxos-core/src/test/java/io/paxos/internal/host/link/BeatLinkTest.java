@@ -35,8 +35,8 @@ class BeatLinkTest {
             }
             b.poll(Timing.DEFAULT, HostView.Load.LIGHT, nowMillis)
                     .forEach(beat -> a.receive(beat, 1, nowMillis, group -> {}));
-            a.updateState(false, 300, nowMillis);
-            b.updateState(false, 300, nowMillis);
+            a.updateState(300, nowMillis);
+            b.updateState(300, nowMillis);
         }
     }
 

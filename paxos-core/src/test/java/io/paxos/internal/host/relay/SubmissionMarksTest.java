@@ -31,7 +31,6 @@ final class SubmissionMarksTest {
 
     private Placement placement = Placements.founded(Placements.planned(3, 0, 3, 3));
     private List<NodeId> reachable = nodes(2, 3);
-    private List<NodeId> upgraded = nodes(2, 3);
 
     private RelayPorts ports() {
         return (RelayPorts) Proxy.newProxyInstance(
@@ -40,7 +39,7 @@ final class SubmissionMarksTest {
                 (ports, method, arguments) -> switch (method.getName()) {
                     case "placement" -> placement;
                     case "isReachable" -> reachable.contains(arguments[0]);
-                    case "knowsExchange2" -> upgraded.contains(arguments[0]);
+                    case "writesExchange2" -> true;
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
     }
@@ -57,7 +56,7 @@ final class SubmissionMarksTest {
         return ((Submission) ExchangeCodec.decode(payload)).mayDelegate() ? Mark.DELEGATING : Mark.VERSION_2;
     }
 
-    private void reportAsUpgraded(int host, FailedReplicas failures) {
+    private void report(int host, FailedReplicas failures) {
         var services = HostRecord.servicesOf(
                 new TreeMap<>(), placement.hosts().get(n(host)).usage());
         failures.addTo(services);
@@ -72,20 +71,10 @@ final class SubmissionMarksTest {
         assertEquals(Mark.VERSION_2, markOf(1, 9));
     }
 
-    @Test
-    void aConnectionShowsARollbackBeforeThePlacementDoes() {
-        reportAsUpgraded(3, FailedReplicas.NONE);
-        upgraded = nodes(2);
-
-        assertEquals(Mark.VERSION_1, markOf(1, 2));
-    }
 
     @Test
-    void anUnreachableHostCountsWithItsLastReport() {
-        reachable = nodes(2);
-        assertEquals(Mark.VERSION_1, markOf(1, 2));
-
-        reportAsUpgraded(3, FailedReplicas.NONE);
+    void anUnreachableHostDoesNotDelayVersion2() {
+ reachable = nodes(2);
 
         assertEquals(Mark.DELEGATING, markOf(1, 2));
     }
@@ -99,8 +88,8 @@ final class SubmissionMarksTest {
 
     @Test
     void aGroupWithoutARunningQuorumDoesNotDecide() {
-        reportAsUpgraded(2, new FailedReplicas(1, List.of(2)));
-        reportAsUpgraded(3, FailedReplicas.NONE);
+        report(2, new FailedReplicas(1, List.of(2)));
+        report(3, FailedReplicas.NONE);
         reachable = nodes(2);
 
         assertEquals(Mark.VERSION_2, markOf(1, 2));

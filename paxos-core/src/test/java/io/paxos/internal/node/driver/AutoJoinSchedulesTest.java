@@ -355,22 +355,4 @@ class AutoJoinSchedulesTest {
         assertFalse(cluster.voters().contains(stalled.directory));
     }
 
-    @Test
-    void aPeerWithAnOlderFrameVersionGetsNoDeclaration() {
-        TurnedNode node = found(THREE).get(0).process;
-        node.frameVersions = peer -> peer.equals(new NodeId(2)) ? 6 : 7;
-
-        for (int i = 0; i < 40; i++) {
-            cluster.nowMillis += AutoJoinCluster.TICK_MILLIS;
-            node.turn(cluster.nowMillis);
-        }
-
-        assertEquals(
-                AutoJoinCluster.ids(3),
-                node.sent.stream()
-                        .filter(sent -> sent.frame().message() instanceof Message.Declaration)
-                        .map(TurnedNode.Sent::to)
-                        .distinct()
-                        .toList());
-    }
 }

@@ -659,7 +659,7 @@ class DriverTest {
                 runs: FollowAnswer Canvass CanvassReply Prepare Promise Accept Accepted Rejected Heartbeat
                 runs: HeartbeatAck ChosenNotice LeadershipOffer CatchUpRequest CatchUpPage SnapshotRequest
                 runs: SnapshotPiece ChosenValues Learned ReadRound ReadRoundAnswer ReadPointRequest ReadPointAnswer
-                runs: LeaseSurrender Forward ForwardRefused ClientRefused AppliedDigest StateHashes
+                runs: LeaseSurrender Forward ForwardRefused ClientRefused StateHashes
                 runs: Receiving Addresses MemberState Admission ProgressRequest DurableProgress ChangeRequest \
                 ChangeAnswer
                 runs: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState

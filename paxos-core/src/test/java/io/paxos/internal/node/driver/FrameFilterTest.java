@@ -28,15 +28,14 @@ import org.junit.jupiter.api.Test;
 class FrameFilterTest {
 
     private static final MemberId A = member(1);
-    private static final MemberId OUTDATED = member(4);
+    private static final MemberId LEARNER = member(4);
     private static final MemberId WIPED = new MemberId(A.node(), new Incarnation(77));
     private static final Ballot BALLOT = new Ballot(7, A);
-    private static final SlotRange SLOT = new SlotRange(1, 1);
     private static final Founding FOUNDING = new Founding(
             new FoundingId(1, 2),
-            new Membership(1, List.of(A, member(2)), List.of(OUTDATED.node()), new QuorumSystem.Majority(), 64));
+            new Membership(1, List.of(A, member(2)), List.of(LEARNER.node()), new QuorumSystem.Majority(), 64));
 
-    private final FrameFilter filter = new FrameFilter(new NodeId(2), peer -> !peer.equals(OUTDATED.node()));
+    private final FrameFilter filter = new FrameFilter(new NodeId(2));
 
     private static MemberId member(int number) {
         return new MemberId(new NodeId(number), new Incarnation(number));
@@ -50,15 +49,6 @@ class FrameFilterTest {
         return filter.admits(new Frame(FOUNDING.id(), 0, from, 1, message), FOUNDING, journalBehind, false);
     }
 
-    @Test
-    void versionWithoutMembershipChangesCannotLeadFromFeatureLevelOne() {
-        List<Message> attempts = List.of(new Message.Canvass(5, 0), new Message.Prepare(BALLOT, 5, 1));
-        attempts.forEach(each -> assertTrue(admits(OUTDATED, each)));
-        raiseFeatureLevel();
-        attempts.forEach(each -> assertFalse(admits(OUTDATED, each)));
-        assertTrue(admits(OUTDATED, new Message.CatchUpRequest(5, SLOT, 0)));
-        assertEquals(2, filter.dropped().get(DropReason.NO_VOTE));
-    }
 
     @Test
     void bootsOfDirectoriesOutsideTheMembershipAreForgotten() {
@@ -98,7 +88,7 @@ class FrameFilterTest {
         MessageTable.assertClassified(this::allowedSenders, """
                 any node: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal
                 any node: FollowRequest FollowAnswer Admission Declaration
-                cluster: StateHashes AppliedDigest CatchUpRequest SnapshotRequest Forward ReadPointRequest
+                cluster: StateHashes CatchUpRequest SnapshotRequest Forward ReadPointRequest
                 cluster: Learned CatchUpPage SnapshotPiece CanvassReply Promise Accepted Rejected HeartbeatAck
                 cluster: ChosenNotice LeadershipOffer ChosenValues ReadRound ReadRoundAnswer ReadPointAnswer
                 cluster: LeaseSurrender ForwardRefused ClientRefused Remembered
@@ -106,7 +96,7 @@ class FrameFilterTest {
                 cluster: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState
                 cluster: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
                 cluster: PrefixAge
-                upgraded: Canvass Prepare Accept Heartbeat
+                cluster: Canvass Prepare Accept Heartbeat
                 """);
     }
 
@@ -125,7 +115,8 @@ class FrameFilterTest {
             return "any node";
         }
         assertTrue(admits(WIPED, message), message::toString);
-        return admits(OUTDATED, message) ? "cluster" : "upgraded";
+        assertTrue(admits(LEARNER, message), message::toString);
+ return "cluster";
     }
 
     @Test
@@ -137,7 +128,7 @@ class FrameFilterTest {
                 none: FollowAnswer Canvass CanvassReply Promise Accepted Rejected Heartbeat HeartbeatAck ChosenNotice
                 none: LeadershipOffer CatchUpRequest SnapshotRequest SnapshotPiece Learned ReadRound ReadRoundAnswer
                 none: ReadPointRequest ReadPointAnswer LeaseSurrender Forward ForwardRefused ClientRefused
-                none: AppliedDigest StateHashes Remembered
+                none: StateHashes Remembered
                 none: Receiving Addresses MemberState Admission ProgressRequest DurableProgress ChangeRequest \
                 ChangeAnswer
                 none: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.message.Frame;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -84,19 +85,6 @@ class ReleaseAgreementTest {
         assertEquals(List.of(3, 3, 3), agreedAfterAWhile());
     }
 
-    @Test
-    void aMemberWithAnOlderLibraryPreventsTheRiseAndTheNewCommands() {
-        upgrade(3);
-        cluster.nodes.forEach(node -> node.frameVersions =
-                peer -> peer.number() == 3 || node.self.node().number() == 3 ? 5 : 6);
-
-        assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
-        assertEquals(NEEDS + "first upgrade the library on [n3]", confirm(3).reason());
-        assertEquals(
-                NEEDS + "first upgrade the library on [n3]",
-                assertInstanceOf(CommandOutcome.Refused.class, outcomeOfCommandOf(3))
-                        .detail());
-    }
 
     @Test
     void oneMemberThatHoldsTheReleaseBackHoldsItForAll() {
@@ -119,23 +107,27 @@ class ReleaseAgreementTest {
     }
 
     @Test
-    void aReportThatWasWrittenForAnOlderLibraryDoesNotHideAHold() {
-        for (int knownVersion : List.of(5, 6)) {
-            upgrade(1);
-            cluster.options = cluster.options.withAutomaticReleaseMax(3);
-            restart(1, 3);
-            restart(2, 3);
-            cluster.node(3).frameVersions = peer -> 5; // Its connections still show the earlier processes.
-            cluster.node(1).frameVersions = peer -> knownVersion;
-            assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+    void aReportWithoutItsLimitDoesNotHideAHold() {
+ upgrade(1);
+ cluster.options = cluster.options.withAutomaticReleaseMax(3);
+ var before = cluster.lost;
+ cluster.lost = sent -> {
+ Frame frame = sent.frame();
+ if (frame.sender().node().number() == 3 && frame.message() instanceof Message.LimitedState limited) {
+ cluster.node(sent.to().number()).inbox.add(new Frame(frame.founding(), 0, frame.sender(), frame.boot(), limited.state()));
+ return true;
+ }
+ return false;
+ };
+ restart(1, 3);
+ restart(2, 3);
+ assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
 
-            cluster.nodes.forEach(node -> node.frameVersions = peer -> 6);
-
-            assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
-            assertNull(confirm(3));
-            assertEquals(List.of(3, 3, 3), agreedAfterAWhile());
-        }
-    }
+ cluster.lost = before;
+ assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+ assertNull(confirm(3));
+ assertEquals(List.of(3, 3, 3), agreedAfterAWhile());
+ }
 
     @Test
     void aCutOffNodeDeliversNoRiseAfterTheOthersWereRolledBack() {
@@ -197,7 +189,7 @@ class ReleaseAgreementTest {
         assertNull(confirm(2));
         assertEquals(List.of(2, 2, 2), agreedAfterAWhile());
         cluster.down.add(3);
-        memories.get(1).remember(new Seen(new NodeId(3), 3, 3, 0, false)); // An outdated file names an old library.
+        memories.get(1).remember(new Seen(new NodeId(3), 3, 3, 0));
 
         restart(1, 3);
         cluster.node(1).applyStuck = true;
@@ -228,7 +220,6 @@ class ReleaseAgreementTest {
         cluster.down.add(3);
         restart(1, 4);
         cluster.node(1).reachable = peer -> peer.number() != 3;
-        cluster.node(1).frameVersions = peer -> peer.number() == 3 ? 1 : 6;
     }
 
     @Test
@@ -269,19 +260,6 @@ class ReleaseAgreementTest {
         assertEquals(NEEDS + "the agreed release is 1, so first confirm the new one", refusalOfCommandOf(3));
     }
 
-    @Test
-    void besideAnOlderLibraryTheReportsAdmitACommandWithoutARise() {
-        upgrade(0);
-        cluster.nodes.forEach(node -> node.frameVersions =
-                peer -> peer.number() == 3 || node.self.node().number() == 3 ? 5 : 6);
-        agreedAfterAWhile();
-        assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(3));
-
-        restartWithoutNode3();
-
-        assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(3));
-        assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
-    }
 
     @Test
     void aRiseWaitsForTheReportOfAMemberThatRuns() {
@@ -313,7 +291,6 @@ class ReleaseAgreementTest {
         upgrade(0);
         restartWithoutNode3();
         cluster.node(1).reachable = peer -> true;
-        cluster.node(1).frameVersions = peer -> 6;
 
         assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(3));
     }
@@ -346,19 +323,4 @@ class ReleaseAgreementTest {
         assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(3));
     }
 
-    @Test
-    void theLastConnectionOrARiseShowsTheLibraryOfAnAbsentMember() {
-        for (int agreed : List.of(1, 2)) {
-            upgrade(agreed);
-            assertEquals(List.of(agreed, agreed, agreed), agreedAfterAWhile());
-            TurnedNode node = cluster.node(1);
-            node.reachable = peer -> peer.number() != 3;
-
-            assertTrue(node.driver.agreement().allRunThisLibrary());
-            for (int unknownOrOld : List.of(1, 5)) {
-                node.frameVersions = peer -> peer.number() == 3 ? unknownOrOld : 6;
-                assertEquals(agreed > 1, node.driver.agreement().allRunThisLibrary());
-            }
-        }
-    }
 }

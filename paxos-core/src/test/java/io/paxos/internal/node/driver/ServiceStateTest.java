@@ -93,10 +93,4 @@ class ServiceStateTest {
         assertEquals(List.of(followerId), survey());
     }
 
-    @Test
-    void aVoterThatIsTooOldToAnswerIsNotAsked() {
-        cluster.down.add(followerId.number());
-        leader.frameVersions = peer -> peer.equals(followerId) ? 3 : 4;
-        assertEquals(List.of(), survey());
-    }
 }

@@ -329,19 +329,17 @@ class StateComparisonTest {
     }
 
     @Test
-    void aWitnessAndAnOldMemberAreLeftOut() {
-        cluster = new TurnedCluster(4);
-        cluster.makeWitness(4);
-        cluster.nodes.forEach(node -> node.frameVersions = peer ->
-                peer.number() == 3 || node == cluster.node(3) ? FrameFormat.RELEASE_VERSION : FrameFormat.VERSION_MAX);
-        start("a", "b", "c", "d");
+    void aWitnessIsLeftOut() {
+ cluster = new TurnedCluster(3);
+ cluster.makeWitness(3);
+ start("a", "b", "c");
         awaitComparison();
         sent.clear();
         cluster.run(4 * PAUSE);
 
         assertNotNull(cluster.node(1).driver.status().stateDifference());
         assertNull(cluster.node(3).driver.status().stateDifference());
-        assertEquals(0, captures[3] + captures[4]);
+        assertEquals(0, captures[3]);
         assertNoOrderWasRepeated();
     }
 }

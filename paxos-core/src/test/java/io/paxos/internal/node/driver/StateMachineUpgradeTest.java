@@ -92,32 +92,7 @@ class StateMachineUpgradeTest {
                         .toList());
     }
 
-    @Test
-    void aMemberOfFrameVersionOneGetsNoHashes() {
-        cluster.nodes.forEach(node -> node.frameVersions = peer -> peer.number() == 3 ? 1 : 2);
-        Set<String> hashMessages = new TreeSet<>();
-        cluster.lost = sent -> {
-            Message message = sent.frame().message();
-            if (message instanceof Message.StateHashes || message instanceof Message.AppliedDigest) {
-                hashMessages.add(message.getClass().getSimpleName() + " to " + sent.to());
-            }
-            return false;
-        };
-        writeUntilNextComparison();
-        assertEquals(Set.of("StateHashes to n1", "StateHashes to n2"), hashMessages);
-    }
 
-    @Test
-    void digestsOfFrameVersionOneAreIgnored() {
-        writeUntilNextComparison();
-        TurnedNode leader = cluster.leader();
-        FoundingId founding = leader.driver.status().replica().founding();
-        for (TurnedNode follower : cluster.followers()) {
-            leader.inbox.add(new Frame(founding, 0, follower.self, 1, new Message.AppliedDigest(256, 7)));
-        }
-        cluster.run(1_000);
-        assertHealthy();
-    }
 
     @Test
     void aReturningMemberIsComparedBeforeTheIntervalEnds() {

@@ -119,16 +119,14 @@ class ClockComparisonTest {
     }
 
     @Test
-    void aMemberThatNeverAnswersKeepsCommitTimeOffButNotTheCommands() {
+    void aMajoritySwitchesCommitTimeOnWhileAMemberIsDown() {
         Member first = start(3, WANTED);
         members.get(2).isUp = false;
         compare(100);
         now += SECOND;
 
-        assertEquals(0, first.clock.timestampMicros());
-        assertEquals(
-                List.of("commit time needs this release on all members; start or upgrade [n3]"),
-                first.clock.problems());
+        assertTrue(first.clock.timestampMicros() > 0);
+ assertEquals(List.of(), first.clock.problems());
     }
 
     @ParameterizedTest

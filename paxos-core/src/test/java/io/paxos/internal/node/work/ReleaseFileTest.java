@@ -21,12 +21,12 @@ class ReleaseFileTest {
 
     private static final NodeId N2 = new NodeId(2);
     private static final List<Seen> REPORTS =
-            List.of(new Seen(N2, 2, 3, 1, true), new Seen(new NodeId(3), 2, 2, 0, false));
+            List.of(new Seen(N2, 2, 3, 1), new Seen(new NodeId(3), 2, 2, 0));
 
     private final AtomicInteger changes = new AtomicInteger();
 
     private static Seen report(int ownRelease, int release) {
-        return new Seen(N2, ownRelease, release, 0, true);
+        return new Seen(N2, ownRelease, release, 0);
     }
 
     private ReleaseMemory restored(Seen... stored) {

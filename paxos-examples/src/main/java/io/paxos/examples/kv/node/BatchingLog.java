@@ -186,10 +186,6 @@ final class BatchingLog implements KvLog {
         }
     }
 
-    @Override
-    public boolean mayDelay(Operation operation) {
-        return target.mayDelay(operation);
-    }
 
     @Override
     public Optional<Instant> timeOfDay() {

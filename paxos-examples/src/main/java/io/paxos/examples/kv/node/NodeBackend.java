@@ -78,7 +78,7 @@ public final class NodeBackend implements KvBackend {
         onceSessions = sessions;
         log.serveMembers(new RedisMembers(
                 new MemberService(started, settings.cluster().addressTexts()), settings.memberAccess()));
-        log.startServing(started, sessions, transport, settings.cluster());
+        log.startServing(started, sessions);
         started.metrics(); // starts the measurements for the figures in INFO
         return started;
     }
@@ -96,7 +96,7 @@ public final class NodeBackend implements KvBackend {
                 .autoJoin(settings.deployment().joinsAutomatically())
                 .rejoin(settings.rejoin())
                 .join(settings.join())
-                .transport(new FencedTransport(transport, stateMachine.keyspace()))
+                .transport(transport)
                 .stateMachine(stateMachine)
                 .listener(new FailureListener(onFailure))
                 .start();
@@ -125,7 +125,6 @@ public final class NodeBackend implements KvBackend {
 
     @Override
     public void writeInfo(InfoWriter page, ServerHealth health) {
-        page.field("extended_commands", log.mayDelay(Operation.TICK) ? "unused" : "used");
         page.section("Persistence");
         page.field("loading", log.isLoading() ? 1 : 0);
         PaxosNode running = node;

@@ -49,8 +49,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the requests of all connections to the node. Also runs the timer that polls {@link ExpiryTicker} and
- * {@link UpgradeGuard}. Thread-safe.
+ * Passes the requests of all connections to the node. Also runs the timer that polls {@link ExpiryTicker}. Thread-safe.
  */
 public final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
@@ -77,7 +76,6 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private record Running(
             PaxosNode node,
             OnceSessions onceSessions,
-            @Nullable UpgradeGuard upgrade,
             ExpiryTicker expiry,
             long startupCommitIndex) {}
 
@@ -108,30 +106,23 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
         this.storeGate = storeGate;
     }
 
-    /**
-     * Begins to serve requests.
-     *
-     * @param transport the underlying transport, without the {@link FencedTransport} wrapper
-     */
-    void startServing(PaxosNode node, OnceSessions once, Transport transport, ClusterOption cluster) {
-        start(node, once, new UpgradeGuard(node, stateMachine, transport, cluster));
+    /** Begins to serve requests. */
+ void startServing(PaxosNode node, OnceSessions once) {
+ start(node, once);
         timer = startTimer(this::poll);
     }
 
-    /**
-     * Begins to serve the requests of a group. The caller runs {@link #poll}. A group needs no {@link UpgradeGuard},
-     * because the first release cannot be a host.
-     */
+    /** Begins to serve the requests of a group. The caller runs {@link #poll}. */
     public void startServingGroup(HostedGroup<?> replica, OnceSessions once) {
         group = replica;
-        start(replica.node(), once, null);
+        start(replica.node(), once);
     }
 
-    private void start(PaxosNode node, OnceSessions once, @Nullable UpgradeGuard upgrade) {
+    private void start(PaxosNode node, OnceSessions once) {
         ExpiryTicker expiry =
                 new ExpiryTicker(stateMachine.keyspace(), node::isLeader, () -> tick(node), System.nanoTime());
         running = new Running(
-                node, once, upgrade, expiry, DetailedStatus.of(node.status()).knownChosen());
+                node, once, expiry, DetailedStatus.of(node.status()).knownChosen());
     }
 
     /**
@@ -202,11 +193,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
     /** Does the periodic work. Only one thread may call it. */
     public void poll(long nowNanos) {
-        Running current = Objects.requireNonNull(running);
-        current.expiry.poll(nowNanos);
-        if (current.upgrade != null) {
-            current.upgrade.poll(nowNanos);
-        }
+        Objects.requireNonNull(running).expiry.poll(nowNanos);
     }
 
     /** Whether the node's state is still empty or incomplete. See {@link NodeStatus#isLoading}. */
@@ -229,12 +216,6 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
         return !replayed;
     }
 
-    @Override
-    public boolean mayDelay(Operation operation) {
-        return operation.isExtended()
-                && group == null
-                && !stateMachine.keyspace().isExtended();
-    }
 
     @Override
     public CompletableFuture<byte[]> submit(KvCommand command) {
@@ -248,14 +229,14 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
             byte[] error = current == null ? LogErrors.LOADING : LogErrors.REMOVED;
             return Collections.nCopies(commands.size(), CompletableFuture.completedFuture(error));
         }
-        List<@Nullable CompletableFuture<byte[]>> separate = new ArrayList<>(commands.size());
+        List<byte @Nullable []> refusals = new ArrayList<>(commands.size());
         List<byte[]> together = new ArrayList<>(commands.size());
         long usedBytes = storeGate.usedBytes();
         for (KvCommand command : commands) {
             byte[] encoded = command.encode();
-            CompletableFuture<byte[]> result = refuseOrDelay(current, command.operation(), encoded, usedBytes);
-            separate.add(result);
-            if (result == null) {
+            byte[] refusal = storeGate.refusal(encoded, usedBytes);
+ refusals.add(refusal);
+ if (refusal == null) {
                 together.add(encoded);
             }
         }
@@ -263,31 +244,15 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
                 current.node.submitAll(together).iterator();
         boolean replaying = isReplaying();
         List<CompletableFuture<byte[]>> replies = new ArrayList<>(commands.size());
-        for (CompletableFuture<byte[]> early : separate) {
-            CompletableFuture<byte[]> result = early == null ? submitted.next() : early;
+        for (byte[] refusal : refusals) {
+ CompletableFuture<byte[]> result = refusal == null ? submitted.next() : CompletableFuture.completedFuture(refusal);
             replies.add(
                     replaying ? result.exceptionally(LogErrors::replyToWrite).thenApply(this::explainLoading) : result);
         }
         return replies;
     }
 
-    /** Returns null if the write can enter the log now. */
-    private @Nullable CompletableFuture<byte[]> refuseOrDelay(
-            Running current, Operation operation, byte[] encoded, long usedBytes) {
-        byte[] refusal = storeGate.refusal(encoded, usedBytes);
-        if (refusal != null) {
-            return CompletableFuture.completedFuture(refusal);
-        }
-        return mayDelay(operation) ? afterUpgradeCheck(current, () -> current.node.submit(encoded)) : null;
-    }
 
-    private static CompletableFuture<byte[]> afterUpgradeCheck(
-            Running current, Supplier<CompletableFuture<byte[]>> write) {
-        return Objects.requireNonNull(current.upgrade)
-                .enableExtendedOperations()
-                .thenCompose(refusal ->
-                        refusal.map(CompletableFuture::completedFuture).orElseGet(write));
-    }
 
     /** Replaces a {@code TRYAGAIN} error with {@code LOADING} while the node still replays its log. */
     private byte[] explainLoading(byte[] reply) {
@@ -423,17 +388,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
         if (SessionGateway.of(current.node.clients()).isRemoved()) {
             return CompletableFuture.completedFuture(REMOVED_ONCE);
         }
-        if (!mayDelay(command.command().operation())) {
-            return current.onceSessions.submit(command);
-        }
-        // Catch up first. On a lagging node, the UpgradeGuard could answer "not applied" although an earlier attempt
-        // took effect through another node.
-        return current.node
-                .read(ReadLevel.LINEARIZABLE, () -> mayDelay(command.command().operation()))
-                .thenCompose(needsUpgradeCheck -> needsUpgradeCheck.value()
-                        ? afterUpgradeCheck(current, () -> current.onceSessions.submit(command))
-                        : current.onceSessions.submit(command))
-                .exceptionally(LogErrors::replyToRead);
+        return current.onceSessions.submit(command);
     }
 
     @Override

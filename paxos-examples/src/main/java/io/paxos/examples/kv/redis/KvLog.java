@@ -28,13 +28,6 @@ public interface KvLog {
     /** Executes a command through the log. */
     CompletableFuture<byte[]> submit(KvCommand command);
 
-    /**
-     * Returns whether a write with this operation may have to wait for the {@code UpgradeGuard}. A later write could
-     * then enter the log first.
-     */
-    default boolean mayDelay(Operation operation) {
-        return false;
-    }
 
     /**
      * Executes a read without a log entry.

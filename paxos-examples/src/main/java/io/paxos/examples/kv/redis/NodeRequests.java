@@ -62,8 +62,7 @@ public final class NodeRequests {
      * Returns an object that identifies the request's lane. Only requests of the same lane are in flight together.
      *
      * <p>Some requests get a lane of their own, and thus run alone. {@code WATCH} and membership changes do, because
-     * later requests depend on their results. So do {@code FLUSHALL} and a write that {@linkplain KvLog#mayDelay may be
-     * delayed}, because a later write could overtake them.
+     * later requests depend on their results. So does {@code FLUSHALL}, because a later write could overtake it.
      */
     Object laneOf(Action action) {
         if (action instanceof Action.Read) {
@@ -74,8 +73,7 @@ public final class NodeRequests {
         if (operation == Operation.WATCH
                 || action instanceof Action.ChangeMembers
                 || action instanceof Action.UseLayout
-                || action instanceof Action.Flush
-                || log.mayDelay(operation)) {
+                || action instanceof Action.Flush) {
             return new Object();
         }
         return action instanceof Action.Once once ? new OnceLane(once.command().client()) : WRITE_LANE;

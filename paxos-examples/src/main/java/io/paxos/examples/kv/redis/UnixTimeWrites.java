@@ -103,12 +103,9 @@ final class UnixTimeWrites {
         return reply;
     }
 
-    /** Waits for a leader, for a lock on the key, and then for the {@code UpgradeGuard}. It changes no key. */
+    /** Waits for a leader, and for a lock on the key. It changes no key. */
     private CompletableFuture<byte[]> probeLog(byte[] key) {
-        return log.read(KvCommand.of(Operation.EXISTS, key), ReadLevel.LINEARIZABLE, Supplier::get)
-                .thenCompose(reply -> !isError(reply) && log.mayDelay(Operation.TICK)
-                        ? log.submit(KvCommand.of(Operation.TICK))
-                        : CompletableFuture.completedFuture(reply));
+        return log.read(KvCommand.of(Operation.EXISTS, key), ReadLevel.LINEARIZABLE, Supplier::get);
     }
 
     private CompletableFuture<byte[]> awaitClock(byte[] probeReply, int waits) {

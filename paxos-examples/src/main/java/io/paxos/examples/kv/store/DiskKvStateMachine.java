@@ -175,9 +175,4 @@ public final class DiskKvStateMachine extends KvStateMachine implements KeyedDis
         keyspace.close();
     }
 
-    /** Returns 0, so that {@code UpgradeGuard} takes no snapshot. That snapshot would copy the whole store. */
-    @Override
-    public long firstExtendedSlot() {
-        return 0;
-    }
 }

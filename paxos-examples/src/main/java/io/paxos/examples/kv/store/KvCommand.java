@@ -140,7 +140,7 @@ public record KvCommand(Operation operation, List<byte[]> arguments) {
             return access == Access.READ;
         }
 
-        /** Whether the first release of paxos-kv lacks this operation. See {@code UpgradeGuard}. */
+        /** Whether the first release of paxos-kv lacks this operation. It changes the format of snapshots. */
         public boolean isExtended() {
             return code >= TICK.code;
         }

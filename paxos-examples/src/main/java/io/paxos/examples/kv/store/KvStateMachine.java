@@ -35,7 +35,6 @@ public sealed class KvStateMachine
     private final Keyspace keyspace;
 
     private final AtomicLong lastCommandSlot = new AtomicLong();
-    private volatile long firstExtendedSlot;
 
     /** Creates a state machine with its state on the heap. */
     public KvStateMachine() {
@@ -119,7 +118,6 @@ public sealed class KvStateMachine
         try {
             KvCommand command = KvCommand.decode(entry.command());
             if (command.operation().isExtended() && !keyspace.isExtended()) {
-                firstExtendedSlot = entry.position().slot();
                 keyspace.markExtended();
             }
             return store.execute(command);
@@ -187,13 +185,6 @@ public sealed class KvStateMachine
         return keyspace;
     }
 
-    /**
-     * Returns the slot of the first {@linkplain Operation#isExtended extended} operation, or 0 if this process did not
-     * apply it. Any thread may call it.
-     */
-    public long firstExtendedSlot() {
-        return firstExtendedSlot;
-    }
 
     /**
      * Returns the slot of the last command that this process applied, or 0. Unlike the node's status, it never lags

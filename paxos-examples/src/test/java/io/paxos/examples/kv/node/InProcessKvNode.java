@@ -67,7 +67,7 @@ public final class InProcessKvNode implements AutoCloseable {
                 .voters(cluster.voters())
                 .directory(home.resolve("n" + id))
                 .formatIfEmpty(true)
-                .transport(new FencedTransport(transport, machine.keyspace()))
+                .transport(transport)
                 .stateMachine(machine)
                 .submitTimeout(timeout);
         more.accept(builder);
@@ -78,7 +78,7 @@ public final class InProcessKvNode implements AutoCloseable {
                 () -> node.read(ReadLevel.LINEARIZABLE, () -> ""),
                 any -> null,
                 pool);
-        log.startServing(node, once, transport, cluster);
+        log.startServing(node, once);
         listener = EmbeddedKv.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 RespLimits.DEFAULT,

@@ -51,17 +51,9 @@ class NodeLogTest {
 
     private final InProcessNetwork network = new InProcessNetwork();
     private final List<InProcessKvNode> nodes = new ArrayList<>();
-    private volatile boolean thirdIsOutdated;
 
     private InProcessKvNode start(int id, Duration timeout) throws IOException {
-        Transport real = network.transport(new NodeId(id));
-        Transport transport = (Transport) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {Transport.class},
-                (proxy, method, arguments) ->
-                        thirdIsOutdated && method.getName().equals("frameVersion") && arguments[0].equals(THIRD)
-                                ? 1
-                                : method.invoke(real, arguments));
+        Transport transport = network.transport(new NodeId(id));
         InProcessKvNode node = new InProcessKvNode(home, id, 3, transport, timeout);
         nodes.add(node);
         return node;
@@ -139,39 +131,7 @@ class NodeLogTest {
         }
     }
 
-    @Test
-    void extendedWritesAreRefusedUntilAllMembersAreUpgraded() throws IOException {
-        thirdIsOutdated = true;
-        startAll();
-        InProcessKvNode first = nodes.get(0);
-        for (String write : List.of("SET k v EX 9", "ONCE me 1 APPEND k v", "WATCH k", "MULTI,INCR k,EXEC")) {
-            String reply = first.ask(write.split(","));
-            assertTrue(reply.contains("-ERR not applied: [n3] run an older release"), reply);
-        }
-        assertEquals(":-2 | :2", first.ask("DECRBY k 2", "STRLEN k"));
-        assertFalse(first.machine.keyspace().isExtended());
 
-        thirdIsOutdated = false;
-        assertEquals("+OK | :6", first.ask("MSET k 5", "INCR k"), "the first extended write keeps its place");
-        for (InProcessKvNode each : nodes) {
-            KvCluster.await(
-                    "snapshot", () -> DetailedStatus.of(each.node.status()).snapshotSlot() > 0);
-        }
-    }
-
-    @Test
-    void memberThatReturnsWithTheFirstReleaseReceivesNothingUntilItIsUpgraded() throws IOException {
-        startAll();
-        assertEquals(":1", nodes.get(0).ask("APPEND k a"));
-        nodes.remove(2).close();
-        assertEquals(":2", nodes.get(1).ask("APPEND k b"));
-        thirdIsOutdated = true;
-        InProcessKvNode third = start(3, Duration.ofMillis(500));
-        assertTrue(third.ask("GET k").matches("-(TRYAGAIN|LOADING) .*"));
-        assertNotEquals("+OK | $2 ab", third.ask("READONLY", "GET k"));
-        thirdIsOutdated = false;
-        KvCluster.await("catch-up", () -> third.ask("GET k").equals("$2 ab"));
-    }
 
     @Test
     void readWithAMaximumAgeNeedsNoQuorumUntilItsStateIsTooOld() throws IOException {
@@ -187,24 +147,7 @@ class NodeLogTest {
         assertEquals(0, first.log.readCounts.linearizable.sum() + first.log.readCounts.local.sum());
     }
 
-    @Test
-    void fenceForwardsEveryMethodOfTheTransport() throws NoSuchMethodException {
-        for (Method method : Transport.class.getMethods()) {
-            Method implementation = FencedTransport.class.getMethod(method.getName(), method.getParameterTypes());
-            assertEquals(FencedTransport.class, implementation.getDeclaringClass(), method.getName());
-        }
-    }
 
-    @Test
-    void fenceLendsThePiecesOfItsTransport() {
-        try (Transport netty = NettyTransport.builder().peers("n1=127.0.0.1:1").build()) {
-            PieceMemory memory = new FencedTransport(netty, new KvStateMachine().keyspace())
-                    .lendPieces()
-                    .apply(100);
-            assertEquals(100, memory.length());
-            memory.release();
-        }
-    }
 
     @Test
     void errorsBeginWithTryAgainWithoutALeader() throws IOException {

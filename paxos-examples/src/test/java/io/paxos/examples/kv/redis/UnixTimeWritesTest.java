@@ -26,10 +26,8 @@ import org.junit.jupiter.api.Test;
 class UnixTimeWritesTest {
 
     private final CompletableFuture<byte[]> leader = new CompletableFuture<>();
-    private final CompletableFuture<byte[]> upgrade = new CompletableFuture<>();
     private final List<KvCommand> logged = new ArrayList<>();
     private long nowMillis = 10_000;
-    private boolean needsUpgrade;
     private boolean isClockConfirmed = true;
     private final UnixTimeWrites writes = new UnixTimeWrites(new WaitingLog());
 
@@ -61,15 +59,6 @@ class UnixTimeWritesTest {
         assertLogged(parse("PEXPIRE k -10000"));
     }
 
-    @Test
-    void upgradeCheckDoesNotMoveADeadline() {
-        needsUpgrade = true;
-        leader.complete(RespReply.integer(0));
-        submit(parse("SET k v EXAT 15"));
-        nowMillis = 13_000;
-        upgrade.complete(RespReply.status("OK"));
-        assertLogged(parse("SET k v EX 2"));
-    }
 
     @Test
     void heldWritesHaveNoEffectIfTheLogIsUnavailable() {
@@ -115,9 +104,6 @@ class UnixTimeWritesTest {
 
         @Override
         public CompletableFuture<byte[]> submit(KvCommand command) {
-            if (command.operation() == Operation.TICK) {
-                return upgrade;
-            }
             logged.add(command);
             return CompletableFuture.completedFuture(RespReply.status("OK"));
         }
@@ -127,10 +113,6 @@ class UnixTimeWritesTest {
             return isClockConfirmed ? Optional.of(Instant.ofEpochMilli(nowMillis)) : Optional.empty();
         }
 
-        @Override
-        public boolean mayDelay(Operation operation) {
-            return needsUpgrade;
-        }
 
         @Override
         public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {

@@ -100,9 +100,9 @@ final class ExchangeScenes {
         this.isEnabledEarly = random.nextInt(8) > 0;
         this.accounts = random.nextBoolean() ? KeyedCommand.KEYS : random.nextInt(3, KeyedCommand.KEYS);
         if (random.nextInt(4) == 0) { // Transactions then begin in version 1 of the exchange, and end in version 2.
-            hosts.setLooksOlder(true);
+            hosts.setWritesExchange1(true);
             hosts.scheduler()
-                    .after(random.nextLong(1, hosts.config().faultPhaseMicros() + 2), () -> hosts.setLooksOlder(false));
+                    .after(random.nextLong(1, hosts.config().faultPhaseMicros() + 2), () -> hosts.setWritesExchange1(false));
         }
     }
 

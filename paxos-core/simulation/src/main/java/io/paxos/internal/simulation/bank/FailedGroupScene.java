@@ -60,9 +60,9 @@ record FailedGroupScene(HostCluster hosts, KeyHistories histories, ExchangeScene
             require(succeeds(() -> send(ofChild, ofParent)), "no message of a child reaches its parent");
             require(succeeds(() -> send(ofParent, ofChild)), "no message of a parent reaches its child");
             // These attempts must use votes. If the failed group decided, the parent's key would stay locked.
-            hosts.setLooksOlder(true);
+            hosts.setWritesExchange1(true);
             IntStream.range(0, REFUSED_TRANSACTIONS).forEach(attempt -> commit(ofParent, ofFailed));
-            hosts.setLooksOlder(false);
+            hosts.setWritesExchange1(false);
             require(succeeds(() -> commit(ofParent, ofChild)), "no transaction of two healthy groups commits");
         }
         failed.unmute();

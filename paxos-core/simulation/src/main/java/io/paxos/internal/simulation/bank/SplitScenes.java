@@ -170,8 +170,8 @@ public final class SplitScenes {
 
     private void requireAnswers() {
         SimulatedHostProcess sender = cluster.firstServingHost().process();
-        if (sender == null || cluster.hasOldHost()) {
-            return; // A host with an older version does not relay.
+        if (sender == null) {
+ return;
         }
         List<CommandOutcome> outcomes = new ArrayList<>();
         IntStream.range(0, KeyedCommand.KEYS).forEach(key -> clients.submit(sender, key, outcomes::add));

@@ -74,9 +74,6 @@ final class AddressFaults implements FaultScheduler.Fault {
     }
 
     private void moveSomeNodes() {
-        if (cluster.nodes().stream().anyMatch(SimulatedNode::runsOldRelease)) {
-            return;
-        }
         if (faultScheduler.oneIn(8)) {
             cluster.nodes().forEach(this::restartElsewhere);
             cluster.nodes().forEach(this::updatePeerList);

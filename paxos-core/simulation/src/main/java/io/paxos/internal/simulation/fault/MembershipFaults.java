@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipFaults implements FaultScheduler.Fault {
 
     private static final long REINSTALL_INTERVAL_MILLIS = 150;
-    private static final long UPGRADE_MILLIS_MAX = 2_000;
     private static final long PAUSE_MILLIS_MAX = 800;
 
     private final SimulatedCluster cluster;
@@ -69,12 +68,6 @@ public final class MembershipFaults implements FaultScheduler.Fault {
                 laggingVoters.begin();
             }
         }
-        if (faultScheduler.oneIn(6)) {
-            for (SimulatedNode node : cluster.liveMembers()) {
-                node.installRelease(faultScheduler.oneIn(3));
-                faultScheduler.runWithin(UPGRADE_MILLIS_MAX, () -> upgrade(node));
-            }
-        }
     }
 
     @Override
@@ -82,7 +75,6 @@ public final class MembershipFaults implements FaultScheduler.Fault {
         faultScheduler.end();
         missedReversals.end();
         laggingVoters.end();
-        cluster.nodes().forEach(this::upgrade);
     }
 
     /** Describes a change that has no final answer or is not complete. Returns null if there is none. */
@@ -191,11 +183,4 @@ public final class MembershipFaults implements FaultScheduler.Fault {
         }
     }
 
-    private void upgrade(SimulatedNode node) {
-        if (node.runsOldRelease()) {
-            node.close();
-            node.installRelease(false);
-            node.start();
-        }
-    }
 }

@@ -29,7 +29,7 @@ final class OperatorConsole {
      */
     void sendRequest(SimulatedNode node, IntendedChange change, long timeoutMillis, Consumer<ChangeOutcome> callback) {
         SimulatedProcess process = node.process();
-        if (process == null || node.runsOldRelease()) {
+        if (process == null) {
             deliver(new ChangeOutcome.Open(ChangeOutcome.Reason.UNREACHABLE, node.id() + " does not answer"), callback);
             return;
         }

@@ -14,23 +14,16 @@ final class BeatFaults {
 
     private final HostCluster cluster;
     private final SplittableRandom random;
-    private final boolean hasOldHosts;
 
     BeatFaults(HostCluster cluster) {
         this.cluster = cluster;
         this.random = cluster.scheduler().independentRandom("beats");
-        this.hasOldHosts = random.nextInt(6) == 0;
     }
 
-    /** Draws the faults of one process. An old release stays after the other faults have ended. */
+    /** Draws the faults of one process. */
     void onStart(SimulatedHostProcess process) {
         if (!cluster.hasFaults()) {
             return;
-        }
-        KeyHistories histories = cluster.keyHistories;
-        boolean hasExchange = histories != null && histories.hasExchange(); // It excludes older releases.
-        if (hasOldHosts && !hasExchange && !cluster.config().has(FaultClass.WITNESS) && random.nextInt(3) == 0) {
-            process.transport().runOldRelease();
         }
         if (cluster.config().has(FaultClass.PARTITIONS) && random.nextInt(4) == 0) {
             Set<NodeId> peer = Set.of(cluster.drawHost(random).id());

@@ -35,7 +35,7 @@ final class DormantAccountScenes {
     /** Restarts hosts of a dormant group, so that the rows alone would lose its time. Leaves all of them running. */
     void endangerTime(SimulatedGroup<?, ?, ?> group, List<NodeId> voters) {
         int kind = random.nextInt(3);
-        if (kind == 0 && voters.size() > 1 && !cluster.hasOldHost()) {
+        if (kind == 0 && voters.size() > 1) {
             SimulatedHost host = cluster.host(voters.get(random.nextInt(voters.size())));
             stopInOrder(host);
             deleteFiles(host);

@@ -98,7 +98,7 @@ public final class HostCluster {
     private long stallsEndMicros;
     private boolean hasFaults = true;
     private long lastCallId;
-    private boolean looksOlder;
+    private boolean writesExchange1;
     private DormancySettings dormancy = DormancySettings.OFF;
     private boolean needsAllReplicas;
 
@@ -334,10 +334,6 @@ public final class HostCluster {
         return host(checks.latest().servingHosts().get(0).node());
     }
 
-    /** A host with an older version neither relays nor answers a relay. It may keep running after the faults. */
-    public boolean hasOldHost() {
-        return processes().stream().anyMatch(process -> process.transport().isOld());
-    }
 
     String zoneOf(NodeId host) {
         return zones.isEmpty() ? "" : zones.get(host.number() - 1);
@@ -368,17 +364,17 @@ public final class HostCluster {
         return hasFaults;
     }
 
-    int frameVersion() {
-        return looksOlder ? FrameFormat.RELEASE_VERSION - 1 : FrameFormat.VERSION_MAX;
-    }
+    boolean writesExchange2() {
+ return !writesExchange1;
+ }
 
-    /** Sets whether the hosts look to each other like those of release 0.4.0. The end of the faults resets it. */
-    public void setLooksOlder(boolean isOlder) {
-        looksOlder = isOlder;
+    /** Lets the hosts write version 1 of the exchange, as stored logs hold it. The end of the faults resets it. */
+    public void setWritesExchange1(boolean isOn) {
+        writesExchange1 = isOn;
     }
 
     public void endFaults() {
-        looksOlder = false;
+        writesExchange1 = false;
         hasFaults = false;
         needsAllReplicas = true;
         beatFaults.end();

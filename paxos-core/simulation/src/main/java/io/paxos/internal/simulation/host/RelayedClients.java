@@ -93,7 +93,7 @@ public final class RelayedClients {
     }
 
     public boolean isUsable(SimulatedHostProcess process) {
-        return !process.hasEnded() && (hosts.hasFaults() || (knowsVoters(process) && !hosts.hasOldHost()));
+        return !process.hasEnded() && (hosts.hasFaults() || knowsVoters(process));
     }
 
     public boolean hasUsableHost() {

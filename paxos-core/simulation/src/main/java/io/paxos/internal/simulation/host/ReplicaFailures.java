@@ -66,15 +66,12 @@ final class ReplicaFailures {
         require("GroupsReachTheirTargets", SETTLE_ELECTION_TIMEOUTS, this::haveTargetLeaders, "a leader is off target");
         groups.forEach(each -> each.setIdle(true));
         groups.forEach(each -> each.clients().silenceIdleSessions());
-        boolean sleeps = !cluster.hasOldHost();
-        if (sleeps) {
-            requireSleep();
-        }
+        requireSleep();
         SimulatedNode leader = group.leaderExcept(null);
         if (leader == null || cluster.settings().replicas() == 1) {
             return;
         }
-        if (sleeps && cluster.await(IDLE_ELECTION_TIMEOUTS, () -> !leader.equals(group.leaderExcept(null)))) {
+        if (cluster.await(IDLE_ELECTION_TIMEOUTS, () -> !leader.equals(group.leaderExcept(null)))) {
             cluster.reportViolation("IdleGroupsKeepALeader", leader.id() + " has lost the lead of " + group.name());
         }
         SimulatedHost host = cluster.host(leader.id());
@@ -85,9 +82,7 @@ final class ReplicaFailures {
                 ELECTION_TIMEOUTS_MAX + yieldTimeouts(),
                 () -> groups.stream().allMatch(each -> each.cluster().leaderExcept(null) != null),
                 "a group has no leader after the loss of " + host.id());
-        if (sleeps) {
-            requireSleep();
-        }
+        requireSleep();
     }
 
     private boolean haveTargetLeaders() {

@@ -167,6 +167,11 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
     }
 
     @Override
+    public boolean writesExchange2() {
+        return cluster.writesExchange2();
+    }
+
+    @Override
     public void wakeAgent() {
         if (!isStepScheduled) {
             isStepScheduled = true;

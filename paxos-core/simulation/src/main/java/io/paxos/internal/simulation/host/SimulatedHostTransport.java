@@ -33,7 +33,6 @@ public final class SimulatedHostTransport implements Transport {
     private final Map<NodeId, List<Frame>> unread = new HashMap<>();
     private long unflushedSinceMicros;
     private long groupFrameMicros;
-    private boolean isOld;
     private Set<NodeId> peersWithoutBeats = Set.of();
     private Receiver receiver = frame -> {};
 
@@ -88,14 +87,7 @@ public final class SimulatedHostTransport implements Transport {
         peersWithoutBeats = peers;
     }
 
-    /** Announces the last frame version without beats. */
-    void runOldRelease() {
-        isOld = true;
-    }
 
-    public boolean isOld() {
-        return isOld;
-    }
 
     /** Returns when a replica last sent a frame. */
     long groupFrameMicros() {
@@ -104,10 +96,7 @@ public final class SimulatedHostTransport implements Transport {
 
     @Override
     public int frameVersion(NodeId peer) {
-        SimulatedHostProcess other = cluster.host(peer).process();
-        return isOld || (other != null && other.transport().isOld)
-                ? FrameFormat.HOST_VERSION - 1
-                : cluster.frameVersion();
+        return FrameFormat.VERSION_MAX;
     }
 
     @Override

@@ -100,7 +100,7 @@ record SimulatedHostedNode(HostCluster hosts, SimulatedCluster cluster, Simulate
     }
 
     @Override
-    public @Nullable String splitObstacle(List<NodeId> olderHosts) {
+    public @Nullable String splitObstacle() {
         return null;
     }
 

@@ -73,7 +73,6 @@ public final class SimulatedNode {
     private boolean joining;
     private boolean joined;
     private List<NodeId> configuredVoters = List.of();
-    private boolean oldRelease;
     private boolean formattedByMistake;
 
     /** Stands for the file in which a node without a host stores the releases of the members. */
@@ -185,28 +184,17 @@ public final class SimulatedNode {
         joined = true;
     }
 
-    /** Returns whether the node imitates an older release of this library, which cannot change the membership. */
-    public boolean runsOldRelease() {
-        return oldRelease;
-    }
 
-    /** Selects the release of the next start. The node must be down. */
-    public void installRelease(boolean old) {
-        oldRelease = old
-                && !cluster.upgrades().changesReleases()
-                && !hasStore
-                && !cluster.config().has(FaultClass.WITNESS);
-    }
 
     /** Returns whether the node's current or last process keeps its state in a store. */
     public boolean hasStore() {
         return hasStore;
     }
 
-    /** Restarts the node with a store. An old release gets one when it is upgraded. */
+    /** Restarts the node with a store. */
     public void migrateToStore() {
         wantsStore = true;
-        if (!isWitness() && !hasStore && !oldRelease && process != null) {
+        if (!isWitness() && !hasStore && process != null) {
             close();
             start();
         }
@@ -443,7 +431,6 @@ public final class SimulatedNode {
         }
         joining = isSpare() || (cluster.history().allowsChanges() && !joinsAutomatically());
         formattedByMistake = byMistake && !isFoundingLearner() && !joining && !joinsAutomatically();
-        oldRelease &= !joining;
         damaged = false;
         joined = false;
         knownChosenDurably = 0;
@@ -518,11 +505,7 @@ public final class SimulatedNode {
                 cluster.config().has(FaultClass.LATE_TIMERS) ? NodeTicks.ALL_WITH_BRIEF_ITERATIONS : NodeTicks.ALL;
         NodeEnvironment environment = NodeEnvironment.alone(id, ticks);
         ReleaseMemory releases = environment.releases();
-        releases.restore(storedReleases, () -> {
-            if (!cluster.upgrades().hasOldLibrary(id)) {
-                storedReleases = releases.all();
-            }
-        });
+        releases.restore(storedReleases, () -> storedReleases = releases.all());
         return new ProcessParts(
                 environment.with(clocks == null ? NodeTime.off() : NodeTime.alone(clocks.newClock(this))),
                 null,
@@ -548,7 +531,7 @@ public final class SimulatedNode {
             joined = journal.recovered().activated();
             knownChosenAtStart = journal.recovered().knownChosen();
             configuredVoters = plan().voters();
-            hasStore = wantsStore && !oldRelease && !isWitness();
+            hasStore = wantsStore && !isWitness();
             SimulatedProcess started = new SimulatedProcess(this, cluster, journal, parts);
             process = started;
             started.begin();

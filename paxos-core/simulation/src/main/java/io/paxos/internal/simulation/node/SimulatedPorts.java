@@ -65,12 +65,7 @@ final class SimulatedPorts implements DriverPorts {
 
     @Override
     public int frameVersion(NodeId peer) {
-        if (node.runsOldRelease() || cluster.node(peer).runsOldRelease()) {
-            return FrameFormat.MEMBERSHIP_VERSION - 1;
-        }
-        return cluster.upgrades().hasOldLibrary(node.id()) || cluster.upgrades().hasOldLibrary(peer)
-                ? FrameFormat.RELEASE_VERSION - 1
-                : FrameFormat.VERSION_MAX;
+        return FrameFormat.VERSION_MAX;
     }
 
     @Override
@@ -83,7 +78,7 @@ final class SimulatedPorts implements DriverPorts {
         if (link != null) {
             return link.backloggedPeers();
         }
-        return node.runsOldRelease() ? Set.of() : cluster.network().backloggedSenders(node);
+        return cluster.network().backloggedSenders(node);
     }
 
     @Override
@@ -91,7 +86,7 @@ final class SimulatedPorts implements DriverPorts {
         if (link != null) {
             return link.congestedPeers();
         }
-        return node.runsOldRelease() ? Map.of() : cluster.network().congestedPeers(transport);
+        return cluster.network().congestedPeers(transport);
     }
 
     @Override

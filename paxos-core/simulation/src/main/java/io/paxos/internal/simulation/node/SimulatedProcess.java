@@ -699,16 +699,9 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
 
     @Override
     public void queueWrites(List<JournalWrite> writes) {
-        if (node.runsOldRelease() && writes.stream().anyMatch(SimulatedProcess::updatesMembership)) {
-            fail("this release does not know the feature level", true);
-        } else {
-            journalWriter.add(writes);
-        }
+        journalWriter.add(writes);
     }
 
-    private static boolean updatesMembership(JournalWrite write) {
-        return write.records().stream().anyMatch(DurableRecord.MembershipUpdated.class::isInstance);
-    }
 
     @Override
     public void flushFrames() {

@@ -25,7 +25,6 @@ public final class Properties {
                 new OneChangeAtATime(),
                 new OneMembershipPerSlot(),
                 new ProposalsStayInScope(),
-                new OldReleasesAreExcluded(),
                 new CompletionIsTrue(),
                 new NewVotersWereCaughtUp(),
                 new RemovedMembersAreSilent(),

@@ -48,7 +48,6 @@ enum MessageStyle {
     FORWARD(Message.Forward.class, "forwarding", "#7a5230"),
     FORWARD_REFUSED(Message.ForwardRefused.class, "forwarding", "#c04a5a"),
     CLIENT_REFUSED(Message.ClientRefused.class, "forwarding", "#d98a94"),
-    APPLIED_DIGEST(Message.AppliedDigest.class, "learning", "#8e9aaf"),
     STATE_HASHES(Message.StateHashes.class, "learning", "#8e9aaf"),
     FAILED_AT(Message.FailedAt.class, "learning", "#8c6f9c"),
     COMPARISON_ORDER(Message.ComparisonOrder.class, "learning", "#6f7f9c"),

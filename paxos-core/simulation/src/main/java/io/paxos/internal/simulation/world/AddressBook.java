@@ -70,15 +70,14 @@ public final class AddressBook {
         }
         Map<NodeId, String> peers =
                 Objects.requireNonNull(peerLists.get(node.id())).addresses();
-        return new SimulatedTransport(node.id(), addressOf(node.id()), peers, node.runsOldRelease());
+        return new SimulatedTransport(node.id(), addressOf(node.id()), peers);
     }
 
-    /** Creates the ports of a starting process. An old release neither announces nor learns addresses. */
+    /** Creates the ports of a starting process. */
     public PeerPorts newPorts(SimulatedNode node, long boot, SimulatedTransport transport, SimulatedNetwork network) {
-        String announced = node.runsOldRelease() ? "" : transport.address();
-        AddressPorts ports = new AddressPorts(network, transport, new MemberAddress(node.member(), boot, announced));
+        AddressPorts ports = new AddressPorts(network, transport, new MemberAddress(node.member(), boot, transport.address()));
         latestProcesses.put(node.id(), ports);
-        return node.runsOldRelease() ? PeerPorts.NONE : ports;
+        return ports;
     }
 
     public @Nullable AddressPorts latestProcessOf(NodeId node) {

@@ -26,17 +26,15 @@ public final class SimulatedTransport {
     final NodeId self;
     private final String address;
     private final Map<NodeId, String> configuredAddresses;
-    private final boolean oldRelease;
     private final Map<NodeId, Peer> peersInLog = new HashMap<>();
     private final Map<NodeId, String> announcedAddresses = new HashMap<>();
     private final Set<NodeId> inboundPeers = new HashSet<>();
     private Map<NodeId, String> hints = Map.of();
 
-    SimulatedTransport(NodeId self, String address, Map<NodeId, String> configuredAddresses, boolean oldRelease) {
+    SimulatedTransport(NodeId self, String address, Map<NodeId, String> configuredAddresses) {
         this.self = self;
         this.address = address;
         this.configuredAddresses = configuredAddresses;
-        this.oldRelease = oldRelease;
     }
 
     /** Returns the address at which this process listens. */
@@ -45,10 +43,8 @@ public final class SimulatedTransport {
     }
 
     void setPeers(List<Peer> peers) {
-        if (!oldRelease) {
-            peersInLog.clear();
-            peers.forEach(peer -> peersInLog.put(peer.node(), peer));
-        }
+        peersInLog.clear();
+ peers.forEach(peer -> peersInLog.put(peer.node(), peer));
     }
 
     public Set<NodeId> configuredNodes() {
@@ -78,7 +74,7 @@ public final class SimulatedTransport {
     boolean admits(SimulatedTransport sender) {
         return configuredAddresses.containsKey(sender.self)
                 || peersInLog.containsKey(sender.self)
-                || (!oldRelease && sender.peersInLog.containsKey(sender.self));
+                || sender.peersInLog.containsKey(sender.self);
     }
 
     public boolean isConnectedTo(SimulatedTransport receiver) {
@@ -88,10 +84,8 @@ public final class SimulatedTransport {
     /** Completes a handshake, in which both processes announce their addresses. */
     void connect(SimulatedTransport receiver) {
         receiver.inboundPeers.add(self);
-        if (!oldRelease && !receiver.oldRelease) {
-            receiver.announcedAddresses.put(self, address);
-            announcedAddresses.put(receiver.self, receiver.address);
-        }
+        receiver.announcedAddresses.put(self, address);
+ announcedAddresses.put(receiver.self, receiver.address);
     }
 
     void disconnect(SimulatedTransport receiver) {

@@ -25,10 +25,6 @@ public interface Upgrades {
         return false;
     }
 
-    /** Returns whether the node's last process imitates library 0.4.0, which does not know the agreed release. */
-    default boolean hasOldLibrary(NodeId node) {
-        return false;
-    }
 
     /** Returns the release that a command needs, before it enters the log. */
     default int requiredRelease(byte[] command) {

@@ -53,14 +53,6 @@ class FailureStoreTest {
         assertEquals(2, versionOfMainFile(), "version 0.5.0 would miss the archives");
     }
 
-    @Test
-    void aCloseLeavesOneFileOfTheFirstVersion() throws IOException {
-        storeWith(SKIPS).close();
-
-        assertEquals(List.of(FailureFile.NAME), disk.list());
-        assertEquals(1, versionOfMainFile());
-        assertEquals(skipsOf(1, SKIPS), FailureFile.readFrom(disk).skips());
-    }
 
     @Test
     void anArchiveIsDeletedWithItsLastSlot() throws IOException {
@@ -77,7 +69,7 @@ class FailureStoreTest {
     }
 
     @Test
-    void aPowerLossAtAnyPointOfAnArchivingOrAMergeLosesNoSkip() throws IOException {
+    void aPowerLossAtAnyPointOfAnArchivingLosesNoSkip() throws IOException {
         List<Skip> stored = skipsOf(1, FailureStore.RECENT_SKIPS_MAX);
         for (int call = 1; call <= 40; call++) {
             disk.wipe();
@@ -86,7 +78,6 @@ class FailureStoreTest {
             disk.losePowerAtCall(call);
             try {
                 store.putSkips(List.of(skipOf(SKIPS)), 0, false);
-                store.close();
             } catch (IOException powerLost) {
                 assertTrue(disk.isPowerCut());
             }

@@ -146,25 +146,6 @@ class MembershipScenesTest {
         scene.assertWorks();
     }
 
-    @Test
-    void anOldReleaseDefersTheFirstChangeOnlyWhileItRuns() {
-        MembershipScene scene = new MembershipScene(3);
-        SimulatedNode old = scene.node(3);
-        old.close();
-        old.installRelease(true);
-        old.tryToStart();
-        IntendedChange growth = scene.change().voter(scene.node(4)).voter(scene.node(5));
-        assertOpen(Reason.UPGRADE_REQUIRED, "n3", scene.ask(scene.node(1), growth, 1_000));
-        assertEquals(0, scene.cluster.history().featureLevel());
-
-        old.close();
-        scene.whenever(TraceEvent.MembershipChanged.class::isInstance, old::tryToStart);
-        scene.complete(scene.node(1), growth);
-        scene.await("the stop of the old release", () -> !old.isUp());
-        old.installRelease(false);
-        old.start();
-        scene.assertWorks();
-    }
 
     @Test
     void aRemovedNodeReturnsOnlyWithANewDirectory() {

@@ -245,22 +245,7 @@ class MembershipPropertiesTest {
         assertViolates("knows all slots up to 2", () -> vote(2, Command.noOp()));
     }
 
-    @Test
-    void aHigherPromiseBeforeTheFeatureLevelForbidsTheFirstChange() {
-        raiseLevel(new OldReleasesAreExcluded());
-        write(B, new DurableRecord.Promised(new Ballot(2, C), 1));
-        storeHistory(B);
-        assertViolates("only 1 voters stored the feature level", () -> vote(2, CHANGE));
-    }
 
-    @Test
-    void aHigherPromiseAfterTheFeatureLevelPermitsTheFirstChange() {
-        raiseLevel(new OldReleasesAreExcluded());
-        storeHistory(B);
-        write(B, new DurableRecord.Promised(new Ballot(2, C), 1));
-        vote(2, CHANGE);
-        assertNull(judges.violation());
-    }
 
     @Test
     void aRemovedVoterMayPromiseOnlyUntilItKnowsTheCompletion() {

@@ -24,7 +24,7 @@ class MovingAddressesTest {
     private final PeerConnections connections = new PeerConnections((from, to) -> cut);
 
     private SimulatedTransport start(NodeId node, String address, Map<NodeId, String> peerList) {
-        SimulatedTransport transport = new SimulatedTransport(node, address, peerList, false);
+        SimulatedTransport transport = new SimulatedTransport(node, address, peerList);
         connections.onStarted(transport);
         return transport;
     }
@@ -72,16 +72,6 @@ class MovingAddressesTest {
         assertFalse(n1.connectsTo(N2, "b"));
     }
 
-    @Test
-    void anOldReleaseAdmitsOnlyConfiguredPeers() {
-        SimulatedTransport n1 = new SimulatedTransport(N1, "a", Map.of(), true);
-        connections.onStarted(n1);
-        SimulatedTransport n2 = start(N2, "b", Map.of(N1, "a"));
-        List<Peer> both = List.of(peer(N1, "a", false), peer(N2, "b", false));
-        connections.setPeers(n1, both);
-        connections.setPeers(n2, both);
-        assertFalse(connections.isAccepted(n2, N1, "a"));
-    }
 
     @Test
     void twoVotersThatMoveAtOnceFindEachOtherThroughTheLog() {

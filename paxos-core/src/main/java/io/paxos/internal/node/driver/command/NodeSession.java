@@ -65,8 +65,6 @@ public final class NodeSession {
      */
     private long lastResentGap;
 
-    /** The last command that a leader has refused as an overload while it was the oldest one. */
-    private long lastOverloaded;
 
     private boolean open;
 
@@ -231,9 +229,6 @@ public final class NodeSession {
      */
     public void onRejectedRemotely(long firstSequence, RefusalReason reason, long nowMillis) {
         if (firstSequence >= commands.firstUnapplied() && firstSequence < commands.nextSequence()) {
-            if (reason == RefusalReason.OVERLOADED && firstSequence == commands.firstUnapplied()) {
-                lastOverloaded = firstSequence;
-            }
             sendAgainFrom(firstSequence);
             pause(reason, nowMillis);
         }
@@ -388,10 +383,6 @@ public final class NodeSession {
         return commands.hasSent() ? commands.firstUnapplied() : 0;
     }
 
-    /** Returns whether a leader has refused the oldest sent command, and the sent ones have more than this size. */
-    public boolean isRefusedWithMoreThan(long bytes) {
-        return lastOverloaded == commands.firstUnapplied() && commands.hasSentMoreThan(bytes);
-    }
 
     public SessionId id() {
         return id;

@@ -12,24 +12,20 @@ import org.jspecify.annotations.Nullable;
  * @param number the release that every member must have; 1 until the log raises it
  * @param automaticMax up to which release it rises as soon as all members run, or 0
  * @param onDemandMax up to which release it rises for a command that needs it, or 0
- * @param withoutRiseMax up to which release the reports admit commands, because a member would stop at a rise, or 0
  * @param isCurrent whether the node has applied the log from before its start. Until then, the number may be too low
  * @param absent the unreachable members, while an automatic rise is due
- * @param outdated the members whose library does not know the agreed release, while a rise waits for them
  */
 public record AgreedRelease(
         int number,
         int automaticMax,
         int onDemandMax,
-        int withoutRiseMax,
         boolean isCurrent,
-        List<NodeId> absent,
-        List<NodeId> outdated) {
+        List<NodeId> absent) {
     /** The view of a node whose state machine has release 0 or 1. */
-    public static final AgreedRelease UNUSED = new AgreedRelease(1, 0, 0, 0, true, List.of(), List.of());
+    public static final AgreedRelease UNUSED = new AgreedRelease(1, 0, 0, true, List.of());
 
     /** The view of any other node before its first iteration. */
-    static final AgreedRelease STARTING = new AgreedRelease(1, 0, 0, 0, false, List.of(), List.of());
+    static final AgreedRelease STARTING = new AgreedRelease(1, 0, 0, false, List.of());
 
     static final Objection PENDING =
             new Objection(Objection.Cause.UNDECIDED, "the members have not agreed on the release yet");
@@ -38,33 +34,22 @@ public record AgreedRelease(
         return number > 1 && required <= number;
     }
 
-    /** Returns whether a command may enter the log as soon as all members have reported its release. */
-    boolean leavesToReports(int required) {
-        return required <= 1 || (isCurrent && required <= withoutRiseMax);
-    }
 
-    /** Returns whether no setting holds the release back, but the library of a member does. */
-    boolean awaitsLibraries() {
-        return automaticMax == 0 && !outdated.isEmpty();
-    }
 
     /** Returns why a command cannot enter the log, although all members have reported its release. */
     Objection objectionTo(int required) {
         if (required <= onDemandMax) {
             return PENDING;
         }
-        if (required > automaticMax && !awaitsLibraries()) {
+        if (required > automaticMax) {
             return Objection.lacksRelease(
                     required, "the agreed release is " + number + ", so first confirm the new one");
         }
-        Objection obstacle = obstacleTo(required, absent, outdated);
+        Objection obstacle = obstacleTo(required, absent);
         return obstacle == null ? PENDING : obstacle;
     }
 
-    static @Nullable Objection obstacleTo(int required, List<NodeId> absent, List<NodeId> outdated) {
-        if (!absent.isEmpty()) {
-            return Objection.lacksRelease(required, "first start or remove " + absent);
-        }
-        return outdated.isEmpty() ? null : Objection.lacksRelease(required, "first upgrade the library on " + outdated);
+    static @Nullable Objection obstacleTo(int required, List<NodeId> absent) {
+        return absent.isEmpty() ? null : Objection.lacksRelease(required, "first start or remove " + absent);
     }
 }

@@ -143,9 +143,6 @@ final class ChangeMessages {
                         + ": start the node with an empty one");
     }
 
-    static Open upgradeRequired(NodeId node) {
-        return new Open(Reason.UPGRADE_REQUIRED, node + " runs a version without membership changes: upgrade it first");
-    }
 
     /** Explains the leader's answer to the request for {@code next}. */
     static Open deferred(Message.ChangeAnswer answer, Membership next, MemberTable table, KnownMembers members) {
@@ -157,7 +154,7 @@ final class ChangeMessages {
             case NOT_CAUGHT_UP ->
                 new Open(Reason.NOT_CAUGHT_UP, reports.describeFutureVoter(answer.node(), answer.lag()));
             case NO_QUORUM -> noQuorum(next, answer.node(), reports, members.wipedVoters());
-            case UPGRADE_REQUIRED -> upgradeRequired(answer.node());
+            case UPGRADE_REQUIRED -> new Open(Reason.UPGRADE_REQUIRED, "the leader takes " + answer.node() + " for an old version: upgrade the leader");
         };
     }
 
@@ -187,7 +184,4 @@ final class ChangeMessages {
         return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
     }
 
-    static Open unawareOfWitnesses(NodeId node) {
-        return new Open(Reason.UPGRADE_REQUIRED, node + " runs a release without witnesses: upgrade it first");
-    }
 }

@@ -46,7 +46,7 @@ public sealed interface ChangeOutcome {
         ALREADY_REMOVED,
         /** The edits cannot be applied to the base version. */
         INVALID,
-        /** A member runs a library version that does not support membership changes. */
+        /** A future voter has an older release of the state machine than the cluster has agreed on. */
         UPGRADE_REQUIRED,
         /** No leader has answered. */
         NO_LEADER

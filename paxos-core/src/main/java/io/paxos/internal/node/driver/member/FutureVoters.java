@@ -69,7 +69,7 @@ final class FutureVoters {
 
     /** Returns the report as the leader's core must count it. Asks a node without a vote for its applied slot. */
     DurableProgress discount(MemberId from, DurableProgress progress, MembershipHistory history) {
-        if (!history.isComplete() || history.current().isVoter(from) || states.cannotReport(from.node())) {
+        if (!history.isComplete() || history.current().isVoter(from)) {
             return progress;
         }
         states.ask(from.node());

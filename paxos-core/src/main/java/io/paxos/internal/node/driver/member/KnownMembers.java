@@ -239,23 +239,7 @@ public final class KnownMembers {
         }
     }
 
-    /** Whether the node is reachable and runs a library version without membership changes. */
-    boolean isOutdated(NodeId node) {
-        return !node.equals(self.node())
-                && ports.isReachable(node)
-                && ports.frameVersion(node) < FrameFormat.MEMBERSHIP_VERSION;
-    }
 
-    /**
-     * Returns a member that must be upgraded before membership changes are enabled, or null. Once they are enabled,
-     * returns null, so that a change can remove an outdated member.
-     */
-    @Nullable
-    NodeId memberNeedingUpgrade() {
-        return history == null || history.allowsChanges()
-                ? null
-                : others.stream().filter(this::isOutdated).findFirst().orElse(null);
-    }
 
     /** Whether this node is the only voter, also of a change in progress. */
     boolean isOnlyVoter() {
@@ -333,14 +317,4 @@ public final class KnownMembers {
         return all;
     }
 
-    /** Returns a voter that would not keep its log for the witnesses of this membership, or null. */
-    @Nullable
-    NodeId voterUnawareOfWitnesses(Membership next) {
-        return next.voters().stream()
-                .map(MemberId::node)
-                .filter(node -> next.hasWitness() && !node.equals(self.node()))
-                .filter(node -> ports.isReachable(node) && ports.frameVersion(node) < FrameFormat.HOST_VERSION)
-                .findFirst()
-                .orElse(null);
-    }
 }

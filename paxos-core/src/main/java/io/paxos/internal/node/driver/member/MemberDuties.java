@@ -229,7 +229,7 @@ public final class MemberDuties {
             core.stepAndDrain(new Event.MessageArrived(from, counted));
         } else if (message instanceof Message.ChangeRequest request) {
             futureVoters.onRequested(request.next());
-            return changes.deferIfUpgradeRequired(from.node(), request);
+            return false;
         } else {
             return false;
         }
@@ -384,7 +384,7 @@ public final class MemberDuties {
                         .filter(voter -> !voter.isWitness())
                         .map(MemberId::node)
                         .filter(node -> !node.equals(self.node()))
-                        .filter(node -> ports.isReachable(node) && !memberStates.cannotReport(node))
+                        .filter(node -> ports.isReachable(node))
                         .toList();
         survey.begin(voters, receiver, clock.iterationMillis()).forEach(memberStates::ask);
     }
@@ -401,7 +401,7 @@ public final class MemberDuties {
     }
 
     private void sendState(NodeId to, Message.MemberState state) {
-        outbox.send(to, agreement.withLimit(to, state));
+        outbox.send(to, agreement.withLimit(state));
     }
 
     private Message.MemberState ownState(boolean wantsReply) {

@@ -43,7 +43,7 @@ public record MemberReleases(
 
     /** Returns whether a command that needs this release may enter the log now. Allocates nothing. */
     public boolean admits(int required) {
-        return agreed.covers(required) || (required <= common && agreed.leavesToReports(required));
+        return agreed.covers(required) || required <= Math.min(1, common);
     }
 
     /** Returns whether a command that needs this release makes the agreed release rise. */
@@ -54,7 +54,7 @@ public record MemberReleases(
     /** Returns the release that all members run, if only a confirmation or a new command raises it. Otherwise 0. */
     public int unconfirmed() {
         boolean isKnown =
-                agreed.isCurrent() && silent.isEmpty() && agreed.withoutRiseMax() == 0 && !agreed.awaitsLibraries();
+                agreed.isCurrent() && silent.isEmpty();
         return isKnown && common > Math.max(agreed.number(), agreed.automaticMax()) ? common : 0;
     }
 

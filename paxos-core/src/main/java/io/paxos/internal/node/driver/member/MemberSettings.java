@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares the {@link Settings} of the members, and adapts this node to their size limits. A node asks each member
  * until it knows the settings of that member's current process. A request carries the sender's settings too, so a
- * restarted node informs all others. Members with a library before 0.6.0 are not asked.
+ * restarted node informs all others.
  *
  * <p>Safety never depends on a report. Without one, the leader still takes each command that a member has accepted.
  *
@@ -34,8 +34,6 @@ public final class MemberSettings {
     /** Writes count as blocked after this many maximum election timeouts without a result. */
     private static final int BLOCKED_TIMEOUTS = 6;
 
-    /** No member can have a lower {@code batchBytesMax}. */
-    private static final int BATCH_BYTES_MIN = 1_024;
 
     /** The name by which a report shows that its sender knows the new formats. Older members ignore it. */
     private static final String NEW_FORMATS = "featureLevel2";
@@ -151,7 +149,7 @@ public final class MemberSettings {
         }
         pollAtMillis = nowMillis + options.timing().electionTimeoutMinMillis();
         List<NodeId> members = isRemoved ? List.of() : others.get();
-        reports.keySet().removeIf(node -> !members.contains(node) || hasOldLibrary(node));
+        reports.keySet().removeIf(node -> !members.contains(node));
         // Before the first leader, a member may not have stored the founding, and would count the frame as foreign.
         for (NodeId node : leader.isNone() ? List.<NodeId>of() : members) {
             if (!reports.containsKey(node) && ports.isReachable(node)) {
@@ -162,9 +160,6 @@ public final class MemberSettings {
         checkWrites(nowMillis);
     }
 
-    private boolean hasOldLibrary(NodeId node) {
-        return ports.isReachable(node) && ports.frameVersion(node) < FrameFormat.SETTINGS_VERSION;
-    }
 
     private void send(NodeId to, Map<String, String> values, boolean wantsReply) {
         outbox.send(to, new Settings(options.limits().batchBytesMax(), values, wantsReply));
@@ -206,7 +201,6 @@ public final class MemberSettings {
                 : ownLimit;
     }
 
-    /** A leader with an old library calls a command above its limit an overload, and so refuses it indefinitely. */
     private void checkWrites(long nowMillis) {
         long oldest = leader.isNone() ? 0 : session.oldestSent();
         if (oldest != oldestSequence || clock.wasPaused()) {
@@ -216,7 +210,6 @@ public final class MemberSettings {
         long timeoutMillis = options.timing().electionTimeoutMaxMillis();
         blocksWrites = oldest != 0
                 && nowMillis - oldestSinceMillis >= BLOCKED_TIMEOUTS * timeoutMillis
-                && (ports.peers().dropsLargeFrames()
-                        || (hasOldLibrary(leader) && session.isRefusedWithMoreThan(BATCH_BYTES_MIN)));
+                && ports.peers().dropsLargeFrames();
     }
 }

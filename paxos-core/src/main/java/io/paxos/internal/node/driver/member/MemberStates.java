@@ -62,7 +62,6 @@ final class MemberStates {
 
     private List<NodeId> otherMembers = List.of();
     private int lowestLimit;
-    private int releaseOfOldLibraries;
 
     /** The other members that run a state machine, or null while the members are unknown. */
     private @Nullable List<NodeId> fullMembers;
@@ -126,17 +125,13 @@ final class MemberStates {
         }
     }
 
-    /** Remembers the node's report, once the library of its sender is known. Returns whether it is new. */
+    /** Remembers the node's report. Returns whether it is new. */
     private boolean remember(NodeId node) {
         Report report = reports.get(node);
         if (ownRelease == 0 || report == null || !hasCurrentReport(node)) {
             return false;
         }
-        if (report.limit.isEmpty() && !ports.isReachable(node)) {
-            return false;
-        }
-        boolean knowsRises = report.limit.isPresent() || ports.frameVersion(node) >= FrameFormat.RELEASE_VERSION;
-        var seen = new Seen(node, ownRelease, report.state.release(), report.limit.orElse(0), knowsRises);
+        var seen = new Seen(node, ownRelease, report.state.release(), report.limit.orElse(0));
         boolean isNew = !seen.equals(memory.recall(node, ownRelease));
         memory.remember(seen);
         return isNew;
@@ -149,9 +144,9 @@ final class MemberStates {
                 .toList();
     }
 
-    /** Takes the release of a command in the log as the report of those members. Their library may be an old one. */
+    /** Takes the release of a command in the log as the report of those members. Library 0.4.0 has written no rise. */
     void onUsedWithoutRise(int release) {
-        neverSeen().forEach(node -> memory.remember(new Seen(node, ownRelease, release, 0, false)));
+        neverSeen().forEach(node -> memory.remember(new Seen(node, ownRelease, release, 0)));
         publishReleases();
     }
 
@@ -200,16 +195,7 @@ final class MemberStates {
         outbox.accept(node, own.get(true));
     }
 
-    /** Returns whether the node is reachable, but runs a library version that does not know these messages. */
-    boolean cannotReport(NodeId node) {
-        return ports.isReachable(node) && ports.frameVersion(node) < FrameFormat.versionOf(own.get(false));
-    }
 
-    /** Returns whether the node's report has the form that library 0.4.0 sends. */
-    boolean hasOldReport(NodeId node) {
-        Report report = reports.get(node);
-        return report != null && report.limit.isEmpty() && report.state.release() > 1;
-    }
 
     /** Returns whether the node seems to run, and still has time to report the release of its process. */
     boolean isReportExpected(NodeId node) {
@@ -223,16 +209,12 @@ final class MemberStates {
         return report != null && !isOfOtherProcess(report) && !lacksLimit(report);
     }
 
-    /**
-     * Returns whether the report may hide a hold. Suppose B restarts with a newer library, while A's connection still
-     * shows the older one. A then omits its limit, so B must ask again.
-     */
-    private boolean lacksLimit(Report report) {
-        boolean isOmitted = report.limit.isEmpty() && report.state.release() > 1;
-        return isOmitted && ports.frameVersion(report.sender.node()) >= FrameFormat.RELEASE_VERSION;
+    /** Returns whether the report may hide a hold. Version 0.6.0 omits its limit if it sees too low a frame version. */
+    private static boolean lacksLimit(Report report) {
+        return report.limit.isEmpty() && report.state.release() > 1;
     }
 
-    /** A member that was rolled back to an older library sends no report, so only its connection shows the restart. */
+    /** The connection can show a restart before the first report of the new process arrives. */
     private boolean isOfOtherProcess(Report report) {
         return ports.peers()
                 .connectionTo(report.sender.node())
@@ -267,16 +249,11 @@ final class MemberStates {
 
     private void updateSettings() {
         lowestLimit = 0;
-        releaseOfOldLibraries = 0;
         for (NodeId node : otherMembers) {
             Report report = reports.get(node);
             Seen seen = memory.recall(node, ownRelease);
             int remembered = seen == null ? 0 : seen.automaticMax();
             lowestLimit = lowestAboveZero(lowestLimit, report == null ? remembered : report.limit.orElse(0));
-            if (seen != null && !seen.knowsRises()) {
-                boolean isFull = fullMembers != null && fullMembers.contains(node);
-                releaseOfOldLibraries = lowestAboveZero(releaseOfOldLibraries, isFull ? seen.release() : ownRelease);
-            }
         }
     }
 
@@ -289,20 +266,7 @@ final class MemberStates {
         return lowestLimit;
     }
 
-    /** Returns the members whose library would stop at a rise. */
-    List<NodeId> withOldLibrary() {
-        return otherMembers.stream()
-                .filter(node -> {
-                    Seen seen = memory.recall(node, ownRelease);
-                    return seen != null && !seen.knowsRises();
-                })
-                .toList();
-    }
 
-    /** Returns the lowest release of the members that would stop at a rise, or 0 if there are none. */
-    int releaseOfOldLibraries() {
-        return releaseOfOldLibraries;
-    }
 
     @Nullable
     Report reportOf(NodeId node) {

@@ -119,22 +119,6 @@ public final class PendingChanges {
         }
     }
 
-    /** Answers another node's request if a member must be upgraded first. Returns whether it did. */
-    boolean deferIfUpgradeRequired(NodeId from, Message.ChangeRequest request) {
-        NodeId outdated = members.memberNeedingUpgrade();
-        if (outdated != null) {
-            outbox.send(
-                    from,
-                    new Message.ChangeAnswer(
-                            request.origin(),
-                            request.nonce(),
-                            ChangeObstacle.UPGRADE_REQUIRED,
-                            request.next().version() - 1,
-                            outdated,
-                            0));
-        }
-        return outdated != null;
-    }
 
     /** Advances all requests and checks their deadlines, once per heartbeat interval. */
     void endIteration(boolean removed) {
@@ -247,9 +231,6 @@ public final class PendingChanges {
     private ChangeOutcome requestFinalStep(Waiting change, ChangePlan plan, MemberTable table) {
         List<MemberId> newVoters = new ArrayList<>();
         for (NodeId node : plan.newVoters()) {
-            if (members.isOutdated(node)) {
-                return ChangeMessages.upgradeRequired(node);
-            }
             int agreed = members.releases().agreed().number();
             int reported = members.releases().byNode().getOrDefault(node, agreed);
             if (agreed > 1 && reported < agreed) {
@@ -274,8 +255,7 @@ public final class PendingChanges {
         } catch (IllegalArgumentException invalid) { // Only the answers of the nodes reveal which are witnesses.
             return ChangeMessages.invalid(String.valueOf(invalid.getMessage()), table.history());
         }
-        NodeId older = members.voterUnawareOfWitnesses(next);
-        return older != null ? ChangeMessages.unawareOfWitnesses(older) : requestStep(change, next, table);
+        return requestStep(change, next, table);
     }
 
     private Open requestStep(Waiting change, Membership next, MemberTable table) {
@@ -285,10 +265,6 @@ public final class PendingChanges {
                 core.stepAndDrain(new Event.ChangeRequested(++lastNonce, next, true));
             }
             return incomplete(table);
-        }
-        NodeId outdated = members.memberNeedingUpgrade();
-        if (outdated != null) {
-            return ChangeMessages.upgradeRequired(outdated);
         }
         if (!next.equals(change.requestedMembership)) {
             change.requestedMembership = next;

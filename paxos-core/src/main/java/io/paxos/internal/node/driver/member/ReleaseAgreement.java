@@ -37,10 +37,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node withdraws its pending rise once the condition above ends, or a member has restarted. Otherwise a cut-off
  * node could deliver it long after the others were rolled back. A copy that has reached a log can still be chosen.
- *
- * <p>A member with library 0.4.0 would stop at a rise. Beside such a member, the reports admit commands instead. Its
- * code cannot depend on the agreed release, so the commands of its release need no rise. A witness has no code, so that
- * does not follow for it. See {@link #requireRise}.
  */
 public final class ReleaseAgreement {
     private final NodeSession session;
@@ -53,7 +49,6 @@ public final class ReleaseAgreement {
     private IntSupplier applied = () -> 1;
     private IntUnaryOperator ofHost = IntUnaryOperator.identity();
 
-    private boolean needsRise;
 
     /** Null unless the node searches the log from before its start. */
     private @Nullable UsedRelease search;
@@ -100,10 +95,6 @@ public final class ReleaseAgreement {
         ofHost = highestOfHost;
     }
 
-    /** Admits no new command without a rise, because snapshots in the old format would lose its effect. */
-    public void requireRise() {
-        needsRise = true;
-    }
 
     /** Lets the replay show the release of members that have never reported one. Follows {@link #connect}. */
     public void searchIfNeeded(UsedRelease ofLog) {
@@ -113,10 +104,9 @@ public final class ReleaseAgreement {
         }
     }
 
-    /** Adds this node's setting, or 0, to its report, if the receiver can read it. */
-    Message withLimit(NodeId receiver, Message.MemberState state) {
-        boolean adds = own > 1 && ports.frameVersion(receiver) >= FrameFormat.RELEASE_VERSION;
-        return adds ? new Message.LimitedState(automaticMax, state) : state;
+    /** Adds this node's setting, or 0, to its report. */
+ Message withLimit(Message.MemberState state) {
+ return own > 1 ? new Message.LimitedState(automaticMax, state) : state;
     }
 
     /** Publishes the agreed release, and raises it if that is allowed and every member is prepared. */
@@ -141,16 +131,12 @@ public final class ReleaseAgreement {
         int limit = Math.max(setting, followed);
         int target = Math.min(limit, states.releases().common());
         boolean isDue = target > agreed;
-        int ofOldLibraries = setting == 0 && agreed == 1 ? states.releaseOfOldLibraries() : 0;
-        boolean awaitsLibraries = ofOldLibraries > 0 && needsRise;
         states.setAgreed(new AgreedRelease(
                 agreed,
                 limit,
-                setting == 0 && !awaitsLibraries ? own : followed,
-                awaitsLibraries ? 0 : ofOldLibraries,
+                setting == 0 ? own : followed,
                 session.isOpen(),
-                isDue ? absent() : List.of(),
-                awaitsLibraries ? states.withOldLibrary() : isDue ? outdated() : List.of()));
+                isDue ? absent() : List.of()));
         if (submitted > agreed && !mayStaySubmitted(isReady)) {
             session.withdrawRises();
             submitted = 0;
@@ -190,8 +176,6 @@ public final class ReleaseAgreement {
     /** A member that runs may have been rolled back since its last report, so the rise waits briefly for a new one. */
     private boolean mayRiseFor(int required) {
         return states.releases().risesFor(required)
-                && outdated().isEmpty()
-                && members.others().stream().noneMatch(states::hasOldReport)
                 && members.others().stream().noneMatch(states::isReportExpected);
     }
 
@@ -230,28 +214,18 @@ public final class ReleaseAgreement {
         return admits;
     }
 
-    /** A witness has no release, but its library must know the command too. */
+    /** A witness has no release, but must run and report too, because it may set a maximum. */
     private @Nullable Objection obstacleTo(int release) {
         Objection obstacle = states.releases().objectionOfReports(release);
         if (obstacle == null) {
-            obstacle = AgreedRelease.obstacleTo(release, absent(), outdated());
+            obstacle = AgreedRelease.obstacleTo(release, absent());
         }
         return obstacle != null || members.others().stream().allMatch(states::hasCurrentReport)
                 ? obstacle
                 : AgreedRelease.PENDING;
     }
 
-    /**
-     * Returns whether all members are known to run library 0.5.0 or later. An absent member counts with its last
-     * connection. A rise needs no connection as proof, because an older library stops there.
-     */
-    public boolean allRunThisLibrary() {
-        return applied.getAsInt() > 1 || members.others().stream().noneMatch(this::mayBeOutdated);
-    }
 
-    private boolean mayBeOutdated(NodeId node) {
-        return ports.frameVersion(node) < FrameFormat.RELEASE_VERSION;
-    }
 
     private List<NodeId> absent() {
         return members.others().stream()
@@ -259,10 +233,4 @@ public final class ReleaseAgreement {
                 .toList();
     }
 
-    private List<NodeId> outdated() {
-        return members.others().stream()
-                .filter(ports::isReachable)
-                .filter(this::mayBeOutdated)
-                .toList();
-    }
 }

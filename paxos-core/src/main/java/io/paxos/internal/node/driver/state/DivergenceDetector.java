@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * that restarts may replay its log, and compute the wrong hashes again. If no member answers them, it keeps running
  * until it has fetched a healthy snapshot. A member with a store always answers, because a store keeps old mistakes.
  *
- * <p>Members that support only version 1 of the wire format get no hashes. Used only by the driver's thread.
+ * <p>Used only by the driver's thread.
  */
 public final class DivergenceDetector {
 
@@ -63,7 +63,6 @@ public final class DivergenceDetector {
     /** {@link #own} contains every applied comparison slot above this slot. */
     private long completeAbove;
 
-    /** @param send sends a message, or drops it if the receiver's version cannot read it */
     public DivergenceDetector(
             MemberId self, long repeatMillis, BiConsumer<NodeId, Message> send, HashComparison comparison) {
         this.self = self;

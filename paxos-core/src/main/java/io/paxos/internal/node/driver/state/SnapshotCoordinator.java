@@ -72,12 +72,10 @@ public final class SnapshotCoordinator {
         SnapshotPorts files = workers.snapshots();
         this.schedule = new SnapshotSchedule(options.snapshots(), seed + 1);
         this.fetch = new SnapshotFetch(
-                options.snapshots(), options.timing().electionTimeoutMaxMillis(), files, this::ask, seed + 2);
+                options.snapshots(), options.timing().electionTimeoutMaxMillis(), files, outbox::send, seed + 2);
         if (options.retention().isLogTheState()) {
             fetch.preferOldest();
         }
-        // Older releases can stop if a request names a slot.
-        fetch.demandFrom(node -> ports.frameVersion(node) >= FrameFormat.HOST_VERSION);
         var replayCost = new ReplayCost(options.snapshots().replaySlotMicros());
         this.policy = StatePolicy.of(
                 self, feed, outbox, ports, files, schedule, fetch, replayCost, options, this::retainServed);
@@ -106,11 +104,6 @@ public final class SnapshotCoordinator {
         }
     }
 
-    private void ask(NodeId node, Message request) {
-        if (policy.mayFetchFrom(node)) {
-            outbox.send(node, request);
-        }
-    }
 
     private void retainServed() {
         provider.retainServed();

@@ -58,11 +58,7 @@ final class SnapshotFetch {
     /** Whether to fetch the oldest suitable snapshot, so that the log after it is fetched too. */
     private boolean wantsOldest;
 
-    /** Tests whether a member gets an order for a snapshot, in place of a request. */
-    private Predicate<NodeId> takesOrders = node -> false;
 
-    /** Tests whether a member takes a snapshot on demand, when a request names a slot. */
-    private Predicate<NodeId> takesDemands = node -> false;
 
     /** Whether the sources keep the log after a snapshot that they serve, however far other members have trimmed. */
     private boolean fetchesCopies;
@@ -158,16 +154,11 @@ final class SnapshotFetch {
         wantsOldest = true;
     }
 
-    /** Orders a snapshot from the members that pass the test, because a member with a store keeps none. */
-    void orderFrom(Predicate<NodeId> members) {
-        takesOrders = members;
+    /** Orders a snapshot in place of a request, because a member with a store keeps none. */
+    void orderSnapshots() {
         fetchesCopies = true;
     }
 
-    /** Sets which members can take a snapshot on demand. The fetch demands one if none reaches this node's log. */
-    void demandFrom(Predicate<NodeId> members) {
-        takesDemands = members;
-    }
 
     /** Sets the members that can serve snapshots. */
     void members(List<NodeId> others) {
@@ -274,11 +265,11 @@ final class SnapshotFetch {
         }
         nonce = newNonce();
         sourceAskedAtMillis = nowMillis;
-        order = id.isNone() && takesOrders.test(target) ? new SnapshotOrder(nonce, floor) : null;
+        order = id.isNone() && fetchesCopies ? new SnapshotOrder(nonce, floor) : null;
         orderDeadlineMillis = nowMillis + timeoutMillis;
         sources.scheduleProbes(source, orderDeadlineMillis);
         // If this node has lost its state, the others may have no snapshot that reaches its log.
-        boolean namesFloor = wantsOldest || (ownFloor > 0 && refusedRounds > 0 && takesDemands.test(target));
+        boolean namesFloor = wantsOldest || (ownFloor > 0 && refusedRounds > 0);
         long offset = id.isNone() && namesFloor ? floor : stored;
         send.accept(target, order != null ? order : new SnapshotRequest(nonce, id, offset, options.pieceBytes()));
     }

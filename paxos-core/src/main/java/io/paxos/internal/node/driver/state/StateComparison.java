@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   each member:  applies S, hashes its state, sends a ComparisonAnswer, and compares those of the others
  * </pre>
  *
- * <p>The order is a message and no command, so the log, its readers and older members see nothing of it. It precedes
+ * <p>The order is a message and no command, so the log and its readers see nothing of it. It precedes
  * the values after S on each link. A member that has passed S nevertheless stays silent, and the leader tries again.
  *
  * <p>It is off in the groups of a host, because their replicas must be able to sleep. Used only by the driver's thread.
@@ -146,7 +146,6 @@ public final class StateComparison {
 
     private void orderIfDue(ComparisonSchedule due, long nowMillis) {
         List<NodeId> running = partners().stream()
-                .filter(node -> ports.frameVersion(node) >= FrameFormat.COMPARISON_VERSION)
                 .filter(ports::isReachable)
                 .toList();
         boolean lacksAnswer = !answers.hasAnswered(self.node(), due.orderedSlot())

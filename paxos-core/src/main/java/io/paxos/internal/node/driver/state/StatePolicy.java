@@ -113,10 +113,6 @@ interface StatePolicy {
     /** Whether this node asks all members for the log before it fetches a snapshot. */
     boolean prefersLog();
 
-    /** Whether this node may ask that one for a snapshot. */
-    default boolean mayFetchFrom(NodeId node) {
-        return true;
-    }
 
     /** Answers a request, or returns false to let the caller serve it. */
     default boolean takeRequest(NodeId from, SnapshotRequest request) {

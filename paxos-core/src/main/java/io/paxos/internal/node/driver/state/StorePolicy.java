@@ -47,7 +47,7 @@ final class StorePolicy implements StatePolicy {
                 options.snapshots().copyKeptMillis());
         this.retainServed = retainServed;
         schedule.retainAtLeast(SnapshotId::bytes); // up to that size, the log is cheaper than a second copy
-        fetch.orderFrom(node -> outbox.canRead(node, new SnapshotOrder(1, 0)));
+        fetch.orderSnapshots();
     }
 
     @Override

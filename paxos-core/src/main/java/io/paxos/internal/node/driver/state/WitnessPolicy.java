@@ -36,11 +36,6 @@ final class WitnessPolicy extends MemoryPolicy {
         return true;
     }
 
-    /** An older release would send its whole state to a witness. */
-    @Override
-    public boolean mayFetchFrom(NodeId node) {
-        return peers.frameVersion(node) >= FrameFormat.HOST_VERSION;
-    }
 
     @Override
     public boolean takeRequest(NodeId from, SnapshotRequest request) {

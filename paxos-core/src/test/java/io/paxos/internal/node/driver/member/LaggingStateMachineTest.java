@@ -110,12 +110,6 @@ class LaggingStateMachineTest {
         assertInstanceOf(ChangeOutcome.Done.class, change(leader, ADD_N4.forced()));
     }
 
-    @Test
-    void nodeThatCannotReportItsAppliedSlotGetsAVote() {
-        cluster.join(4).applyStuck = true;
-        cluster.nodes.forEach(node -> node.frameVersions = peer -> 3);
-        assertInstanceOf(ChangeOutcome.Done.class, change(leader, ADD_N4));
-    }
 
     @Test
     void newVoterMayLagAsFarAsTheLeader() {

@@ -355,21 +355,6 @@ class PendingChangesTest {
         assertTrue(refused.detail().contains(text), refused::detail);
     }
 
-    @Test
-    void outdatedMemberBlocksTheFirstChangeWhileTheLeaderReachesIt() {
-        TurnedNode leader = cluster.leader();
-        int asked = cluster.followers().get(0).self.node().number();
-        NodeId outdated = cluster.followers().get(1).self.node();
-        leader.frameVersions = peer -> peer.equals(outdated) ? 2 : 3;
-        MembershipEdits remove = FIRST.remove(outdated).forced();
-        assertEquals(ChangeMessages.upgradeRequired(outdated), ask(asked, remove));
-        assertEquals(
-                ChangeMessages.upgradeRequired(outdated), ask(leader.self.node().number(), remove));
-        assertEquals(0, view(asked).history().featureLevel());
-        cluster.down.add(outdated.number());
-        leader.reachable = peer -> !peer.equals(outdated);
-        done(asked, remove);
-    }
 
     @Test
     void addressesEnterTheLogOnlyAfterTheFirstChangeAndFollowAMove() {

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How a node with a store orders a copy. Member 2 runs an older release, which reads no orders. */
+/** How a node with a store orders a copy. */
 class StoreOrdersTest {
     private static final NodeId N1 = new NodeId(1);
     private static final NodeId N2 = new NodeId(2);
@@ -39,7 +39,7 @@ class StoreOrdersTest {
 
     StoreOrdersTest() {
         fetch.members(List.of(N1, N2));
-        fetch.orderFrom(N1::equals);
+        fetch.orderSnapshots();
     }
 
     @Test
@@ -60,14 +60,14 @@ class StoreOrdersTest {
         fetch.onPending(N1, nonces.get(0) + 1, 1);
         fetch.onPending(N2, nonces.get(0), 1);
         fetch.onTime(TIMEOUT_MILLIS);
-        assertEquals(List.of("n1 order 25", "n2 request"), sent);
+        assertEquals(List.of("n1 order 25", "n2 order 25"), sent);
     }
 
     @Test
     void memberThatHasNotAnsweredTheSearchForTheLogIsSkipped() {
         fetch.skip(List.of(N1));
         fetch.onSnapshotNeeded(NodeId.NONE, 25, 3, 0);
-        assertEquals(List.of("n2 request"), sent);
+        assertEquals(List.of("n2 order 25"), sent);
     }
 
     @Test
@@ -78,7 +78,7 @@ class StoreOrdersTest {
         fetch.onTime(TIMEOUT_MILLIS / 2);
         fetch.onSnapshotNeeded(alive, 25, 3, TIMEOUT_MILLIS - 1);
         fetch.onTime(TIMEOUT_MILLIS);
-        assertEquals(List.of("n1 order 25", "n4 request"), sent);
+        assertEquals(List.of("n1 order 25", "n4 order 25"), sent);
     }
 
     @Test
@@ -88,7 +88,7 @@ class StoreOrdersTest {
         for (long now = TIMEOUT_MILLIS; now <= 4 * TIMEOUT_MILLIS; now += TIMEOUT_MILLIS) {
             fetch.onTime(now);
         }
-        assertEquals(List.of("n1 order 25", "n1 order 25", "n1 order 25", "n1 order 25", "n2 request"), sent);
+        assertEquals(List.of("n1 order 25", "n1 order 25", "n1 order 25", "n1 order 25", "n2 order 25"), sent);
     }
 
     @Test

@@ -67,15 +67,8 @@ public record Voters(InfoFields node) {
     }
 
     private boolean reports(RestartHazard hazard) {
-        if (node.has(NodeFields.RESTART_HAZARDS)) {
-            return node.parts(NodeFields.RESTART_HAZARDS).isYes(NodeFields.nameOf(hazard));
-        }
-        return switch (hazard) {
-            case TLS_REFUSED -> RefusalTexts.predictsTlsFailure(node.reasons());
-            case USERS_REJECTED -> RefusalTexts.reportsRejectedUsers(node.reasons());
-            case TLS_FILES_REJECTED -> RefusalTexts.reportsRejectedTlsFiles(node.reasons());
-        };
-    }
+        return node.parts(NodeFields.RESTART_HAZARDS).isYes(NodeFields.nameOf(hazard));
+ }
 
     private static String describe(RestartHazard hazard) {
         return switch (hazard) {

@@ -79,7 +79,6 @@ class FramePriorityTest {
                         Message.LeaseSurrender.class,
                         Message.ForwardRefused.class,
                         Message.ClientRefused.class,
-                        Message.AppliedDigest.class,
                         Message.StateHashes.class,
                         Message.Admission.class,
                         Message.ChangeRequest.class,

@@ -255,7 +255,7 @@ class ClientTransactionsTest {
     }
 
     @Test
-    void theFirstTransactionNamesAStoppedHostAndLetsLaterCommandsPass() throws IOException {
+    void theFirstTransactionCommitsWhileAHostIsDown() throws IOException {
         start(3, endpoint -> {});
         endpoints.remove(3).close();
         hosts.stop(hosts.host(3));
@@ -263,20 +263,12 @@ class ClientTransactionsTest {
         client.submitAndWait(add(ANN, 1), TIMEOUT);
         client.submitAndWait(add(BOB, 1), TIMEOUT);
 
-        Transaction first = deposit(client, 10, 10);
-        CompletableFuture<TransactionOutcome> outcome = first.commit();
-        CompletableFuture<Outcome> later = client.execute(add(ANN, 1));
-        assertRefused(Reason.UNAVAILABLE, "start or upgrade [n3]", outcome);
-        assertEquals(2, Accounts.balanceIn(later.join().resultOrThrow()));
-        SessionGateway replica =
-                GroupGateways.of(hosts.host(1).clients()).group(1).orElseThrow();
-        List<Command> direct = List.of(transaction(2, new Part(1, List.of(get(ANN)))));
-        assertThrows(IllegalArgumentException.class, () -> replica.submit(direct));
-        assertFalse(GroupGateways.of(hosts.host(1).clients()).hasTransactions());
+        ClientGateway replica = hosts.host(1).clients().group(1).orElseThrow();
+ List<Command> direct = List.of(transaction(2, new Part(1, List.of(get(ANN)))));
+ assertThrows(IllegalArgumentException.class, () -> replica.submit(direct));
+ assertFalse(hosts.host(1).clients().hasTransactions());
 
-        hosts.start(3);
-        hosts.await("the transaction is committed", () -> first.commit().join().isCommitted());
-        assertEquals(List.of(12L, 11L), balancesIn(first.commit()));
+ assertEquals(List.of(11L, 11L), balancesIn(deposit(client, 10, 10).commit()));
     }
 
     @Test
