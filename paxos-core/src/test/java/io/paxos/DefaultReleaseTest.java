@@ -6,29 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
-import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
-import io.paxos.transport.InProcessNetwork;
-import io.paxos.transport.Transport;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 import io.paxos.typed.Transition;
 import io.paxos.typed.ValueMachine;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Releases on real nodes without {@code automaticReleaseMax}. */
 @Tag("slow")
@@ -171,8 +163,6 @@ class DefaultReleaseTest {
             assertEquals(2, submit(cluster.restart(cluster.node(1)), 2));
         }
     }
-
-
 
     @Test
     void theStartReleasesEachCaptureThatItTakes() {

@@ -15,18 +15,13 @@ import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.host.placement.HostRecord;
 import io.paxos.model.Entry;
 import io.paxos.opentelemetry.PaxosTracing;
-import io.paxos.sqlite.KeyedSqliteStateMachine;
-import io.paxos.sqlite.SqliteDataException;
 import io.paxos.testing.TestHostCluster;
-import io.paxos.typed.Codec;
-import io.paxos.typed.Codecs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -152,8 +147,6 @@ class GroupSplitTest {
         checks.forEach(Runnable::run);
         return sent;
     }
-
-
 
     @Test
     void theParentRefusesTheKeysOfItsChild() throws Exception {

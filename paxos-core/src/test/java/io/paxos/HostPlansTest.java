@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -150,7 +149,7 @@ class HostPlansTest {
 
             host.createGroupIfAbsent(5_000, TIMEOUT).join();
 
- hosts.start(3).awaitReady(TIMEOUT);
+            hosts.start(3).awaitReady(TIMEOUT);
             assertEquals(1, GroupCounters.increment(hosts, 5_000));
         }
     }

@@ -5,16 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
-import io.paxos.internal.model.Ballot;
-import io.paxos.message.Frame;
 import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.transport.Transport;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -236,8 +231,7 @@ final class RollingSettingsTest {
             }
             return method.invoke(transport, arguments);
         };
-        node.transport((Transport) Proxy.newProxyInstance(Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, calls));
+        node.transport((Transport)
+                Proxy.newProxyInstance(Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, calls));
     }
-
-
 }

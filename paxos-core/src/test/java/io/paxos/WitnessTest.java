@@ -14,26 +14,20 @@ import io.paxos.internal.message.Message;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.internal.storage.FileStorage;
-import io.paxos.message.Frame;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import io.paxos.testing.TestCluster;
-import io.paxos.transport.Transport;
 import java.io.DataInput;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -290,7 +284,6 @@ class WitnessTest implements AutoCloseable {
         b = cluster.start(2);
         assertEquals(count + 1, write(b, 1));
     }
-
 
     @Test
     void aWitnessJoinsOnlyUnderItsRole() {

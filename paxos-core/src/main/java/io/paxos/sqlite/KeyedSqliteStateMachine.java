@@ -10,7 +10,6 @@ import io.paxos.model.HashSlots;
 import io.paxos.typed.Codecs;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -116,7 +115,6 @@ public abstract class KeyedSqliteStateMachine<C, R, Q, A> extends SqliteStateMac
             LOG.warn("a split has kept rows of the other group, and a command must delete them: {}", obstacle);
         }
     }
-
 
     @Override
     public final void fork(Path emptyDirectory) throws IOException {

@@ -26,7 +26,6 @@ record SqlText(String text, String keywords) {
     private static final Pattern DEFINITION = Pattern.compile("(?i)(CREATE\\b(?!\\s+TEMP)|ALTER\\b|DROP\\b)");
     private static final Pattern DROP = Pattern.compile("(?i)DROP\\b");
 
-
     private static final Pattern ENDS_TRANSACTION =
             Pattern.compile("(?i)\\b(OR|CONFLICT|RAISE\\s*\\()\\s*\\bROLLBACK\\b|\\bINITIALLY\\s+DEFERRED\\b");
 
@@ -129,7 +128,6 @@ record SqlText(String text, String keywords) {
     boolean isDrop() {
         return beginsWith(DROP);
     }
-
 
     private SqlText requireReplicable() {
         require(

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A split moves rows, and does nothing else. Each test keeps the hash slot of ann. */
@@ -87,8 +86,6 @@ class SqliteSplitTest {
     void close() throws IOException {
         machine.close();
     }
-
-
 
     @Test
     void splitDoesNotHideARowThatAnotherProcessHasChanged() throws Exception {

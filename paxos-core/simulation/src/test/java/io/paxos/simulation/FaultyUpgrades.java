@@ -7,7 +7,6 @@ import io.paxos.internal.simulation.Simulator;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.Upgrades;
 import io.paxos.model.Entry;
-import io.paxos.model.NodeId;
 
 /** Combines {@link RollingUpgrades} with {@link FaultyBuilds}. The old library stops at each exception. */
 record FaultyUpgrades(Upgrades releases, Upgrades builds) implements Upgrades {
@@ -27,7 +26,6 @@ record FaultyUpgrades(Upgrades releases, Upgrades builds) implements Upgrades {
     public boolean changesReleases() {
         return releases.changesReleases();
     }
-
 
     @Override
     public int automaticReleaseMax() {

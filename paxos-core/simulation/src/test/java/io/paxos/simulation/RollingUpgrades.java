@@ -13,10 +13,8 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -50,8 +48,6 @@ final class RollingUpgrades implements Upgrades {
     private int confirmed = 1;
     private int highestRequired = 1;
 
-
-
     private RollingUpgrades(SimulatedCluster log) {
         this.log = log;
         this.random = log.scheduler().independentRandom("upgrades of " + log.name());
@@ -77,10 +73,8 @@ final class RollingUpgrades implements Upgrades {
 
     /** The placement has no release. */
     static Simulator<?, ?, ?> ofGroups(Simulator<?, ?, ?> simulation) {
-        return simulation.withUpgrades(
-                log -> GroupName.parse(log.name()).map(GroupName::group).orElse(0) > 0
-                        ? new RollingUpgrades(log)
-                        : NONE);
+        return simulation.withUpgrades(log ->
+                GroupName.parse(log.name()).map(GroupName::group).orElse(0) > 0 ? new RollingUpgrades(log) : NONE);
     }
 
     private boolean hasEnded() {
@@ -137,9 +131,7 @@ final class RollingUpgrades implements Upgrades {
         if (node.isWitness()) {
             return 0;
         }
-        int release = hasEnded() || random.nextInt(6) > 0
-                ? wanted()
-                : 1 + random.nextInt(wanted());
+        int release = hasEnded() || random.nextInt(6) > 0 ? wanted() : 1 + random.nextInt(wanted());
         if (node.isReplica()) { // A simulated host has no operator for a refused start.
             release = log.firstSlot() > 1 ? wanted() : Math.max(release, agreed);
         }
@@ -152,7 +144,6 @@ final class RollingUpgrades implements Upgrades {
     public boolean changesReleases() {
         return true;
     }
-
 
     @Override
     public int automaticReleaseMax() {

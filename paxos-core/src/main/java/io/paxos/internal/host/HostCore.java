@@ -27,7 +27,6 @@ import io.paxos.internal.host.relay.Relay;
 import io.paxos.internal.hostlog.HostLog;
 import io.paxos.internal.journal.Journal;
 import io.paxos.internal.journal.JournalException;
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.node.driver.failure.FailureAdvice;
 import io.paxos.internal.node.time.CommitClock;
 import io.paxos.internal.node.time.NodeTime;
@@ -398,7 +397,6 @@ public final class HostCore<N extends HostedNode> {
         public boolean isReachable(NodeId host) {
             return HostCore.this.isReachable(host);
         }
-
 
         @Override
         public CapacitySource capacity() {

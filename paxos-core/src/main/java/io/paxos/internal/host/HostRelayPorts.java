@@ -8,7 +8,6 @@ import io.paxos.internal.host.relay.Relay;
 import io.paxos.internal.host.relay.RelayMachine;
 import io.paxos.internal.host.relay.RelayPorts;
 import io.paxos.internal.host.relay.RelayTarget;
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
@@ -68,11 +67,10 @@ record HostRelayPorts<N extends HostedNode>(
         return transport.isReachable(host);
     }
 
-
     @Override
     public boolean writesExchange2() {
- return platform.writesExchange2();
- }
+        return platform.writesExchange2();
+    }
 
     @Override
     public void send(NodeId to, Message.Relayed message) {

@@ -61,7 +61,6 @@ public final class FrameFormat {
     /** The lowest frame version of a node that knows the formats of version 0.7. It adds no message. */
     public static final int NEW_FORMATS_VERSION = 8;
 
-
     /** Size of the header. This is the minimum frame size and the input that {@link #lengthOf} needs. */
     public static final int HEADER_BYTES = 64;
 
@@ -185,7 +184,8 @@ public final class FrameFormat {
         BundleFields.write(frames, body);
         int fieldsEnd = bundle.position();
         body.endWithValues();
-        writeHeader(frames.get(0), BundleFields.VERSION, BundleFields.KIND, bundle.flip(), 0, fieldsEnd, bundle.limit());
+        writeHeader(
+                frames.get(0), BundleFields.VERSION, BundleFields.KIND, bundle.flip(), 0, fieldsEnd, bundle.limit());
         out.position(out.position() + bundle.limit());
     }
 

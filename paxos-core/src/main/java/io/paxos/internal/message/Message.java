@@ -699,7 +699,6 @@ public sealed interface Message {
 
     // ---- comparing state ------------------------------------------------------------------------------------
 
-
     /**
      * The sender's hashes after a slot, for comparison with the receiver's. Needs frame version 2.
      *

@@ -65,7 +65,6 @@ class ClusterTableTest {
         assertEquals("restart no node now: " + obstacle, table.lines().get(4));
     }
 
-
     @Test
     void theFieldOfHazardsPreventsARestartWhateverTheReasonsSay() {
         InfoFields node = InfoFields.parse(

@@ -20,7 +20,10 @@ final class ReleaseMutants {
                                         "reports-admit-a-release",
                                         "C9",
                                         "a command enters the log before the rise that it needs")
-                                .in("MemberReleases", "required <= Math.min(1, common)", "(required <= common && (required <= 1 || agreed.isCurrent()))"),
+                                .in(
+                                        "MemberReleases",
+                                        "required <= Math.min(1, common)",
+                                        "(required <= common && (required <= 1 || agreed.isCurrent()))"),
                         Mutant.of("old-replica-passes-the-rise", "C9", "a replica that was rolled back keeps applying")
                                 .in(
                                         TABLES,
@@ -135,8 +138,7 @@ final class ReleaseMutants {
                         Mutant.of("report-hides-hold", "C9", "a report without its limit ends the hold")
                                 .in(
                                         "MemberStates",
-                                        "!isOfOtherProcess(report) && !lacksLimit(report)",
-                                        "!isOfOtherProcess(report)")
+                                        "others.contains(sender) && !lacksLimit(report)", "others.contains(sender)")
                                 .caughtBy(
                                         AGREEMENT_TEST + "aReportWithoutItsLimitDoesNotHideAHold",
                                         "runs with upgrades have one version of the library"),

@@ -194,6 +194,7 @@ final class WitnessMutants {
                 Mutant.of("witness-is-target-majority", "M15", "the placement accepts witnesses as a majority")
                         .in("PlacementUpdate", "<= PlacementSettings.witnessesMax(target.size())", "<= target.size()")
                         .caughtBy(
-                                PLANS + "thePlacementIgnoresSuchPlansFromAnyPlanner", "the planner makes no such plan"));
+                                PLANS + "thePlacementIgnoresSuchPlansFromAnyPlanner",
+                                "the planner makes no such plan"));
     }
 }

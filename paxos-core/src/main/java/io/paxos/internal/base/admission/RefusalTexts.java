@@ -68,9 +68,6 @@ public final class RefusalTexts {
         return text.startsWith(HAS_ONE_LOG);
     }
 
-
-
-
     private static String phraseOf(RefusalCause cause) {
         return switch (cause) {
             case MISSING_RELEASE -> NEEDS_RELEASE;

@@ -5,8 +5,6 @@ import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.group.exchange.Exchange;
 import io.paxos.internal.group.exchange.ExchangeStatus;
 import io.paxos.internal.group.exchange.SlotLocks;
-import io.paxos.internal.host.placement.Placement;
-import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +92,7 @@ record ExchangeFigures(
     }
 
     /** Returns the reasons for the health. They contain no figures, so that groups can share them. */
- List<String> reasons() {
+    List<String> reasons() {
         List<String> reasons = new ArrayList<>();
         if (lockAgeMillis >= SlotLocks.WAIT_MILLIS) {
             String end = undecided > 0 ? ", until another group decides its transaction" : "";

@@ -15,7 +15,6 @@ import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.model.NodeId;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

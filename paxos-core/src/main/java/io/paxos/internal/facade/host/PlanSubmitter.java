@@ -7,15 +7,11 @@ import io.paxos.ReadLevel;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.agent.PlacementMachine;
-import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementCodec;
 import io.paxos.internal.host.placement.PlacementPlanner;
-import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.internal.host.placement.Plan;
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.model.NodeId;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -55,7 +51,4 @@ public record PlanSubmitter(RunningNode node, PlacementMachine machine, Predicat
             });
         });
     }
-
-
-
 }

@@ -10,10 +10,8 @@ import io.paxos.internal.facade.node.DirectoryProbes;
 import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.placement.HostRecord;
 import io.paxos.internal.snapshot.StoreArchive;
-import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the reasons why a split would fail, before it pauses any key. */

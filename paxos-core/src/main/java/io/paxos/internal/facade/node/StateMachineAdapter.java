@@ -87,8 +87,6 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
                 || demand.snapshotHeapBytes() <= Runtime.getRuntime().maxMemory();
     }
 
-
-
     private static List<String> describeShortage(long neededBytes, long heapBytesMax) {
         return neededBytes <= heapBytesMax
                 ? List.of()

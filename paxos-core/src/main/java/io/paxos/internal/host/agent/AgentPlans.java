@@ -5,7 +5,6 @@ import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.PlacementPlanner;
 import io.paxos.internal.host.placement.Plan;
 import io.paxos.model.NodeId;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +58,8 @@ final class AgentPlans {
             return null;
         }
         try {
- return new PlacementPlanner(placement, ports::isReachable).addWitness(self, "", "");
- } catch (IllegalArgumentException refused) {
+            return new PlacementPlanner(placement, ports::isReachable).addWitness(self, "", "");
+        } catch (IllegalArgumentException refused) {
             reportWrongRole(String.valueOf(refused.getMessage()));
         }
         return null;

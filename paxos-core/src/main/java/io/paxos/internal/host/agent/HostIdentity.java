@@ -87,7 +87,6 @@ public record HostIdentity(ClusterId cluster, NodeId node, FoundingId founding, 
         return bound;
     }
 
-
     ByteBuffer encode() {
         byte[] name = cluster.name().getBytes(StandardCharsets.US_ASCII);
         ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + name.length);

@@ -52,7 +52,6 @@ public interface HostPorts {
 
     boolean isReachable(NodeId host);
 
-
     CapacitySource capacity();
 
     /** Runs work that uses the disk on another thread. Runs the agent again afterwards. */

@@ -269,9 +269,8 @@ final class HostSplits {
     }
 
     private boolean mayFormat(Birth birth, LocalReplica child, @Nullable HostedNode parent) {
- if (birth.obstacle == null && parent != null && parent.status().ready()) {
-            birth.obstacle = ports.runInBackground(
-                            () -> Objects.requireNonNullElse(parent.splitObstacle(), ""))
+        if (birth.obstacle == null && parent != null && parent.status().ready()) {
+            birth.obstacle = ports.runInBackground(() -> Objects.requireNonNullElse(parent.splitObstacle(), ""))
                     .exceptionally(ReplicaWork::describe);
         }
         if (birth.obstacle == null || !birth.obstacle.isDone()) {
@@ -280,7 +279,6 @@ final class HostSplits {
         birth.setLastingFailure(child.problem().isEmpty() ? birth.obstacle.join() : child.problem());
         return birth.failure.isEmpty();
     }
-
 
     /** Returns what the placement must learn about a replica of an unborn child, or null. */
     @Nullable

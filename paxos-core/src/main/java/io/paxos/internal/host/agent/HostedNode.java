@@ -8,7 +8,6 @@ import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.model.NodeId;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

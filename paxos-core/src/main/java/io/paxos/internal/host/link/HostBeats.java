@@ -2,7 +2,6 @@
 package io.paxos.internal.host.link;
 
 import io.paxos.internal.message.Claim;
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Incarnation;

@@ -10,7 +10,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,8 +151,6 @@ public record Placement(
         HostRecord found = hosts.get(host);
         return found != null && found.plan().goal() == PlannedHost.Goal.ABANDON;
     }
-
-
 
     /** Returns whether an operator has allowed the host's new directories to vote. */
     public boolean isBeingReplaced(NodeId host) {

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,9 +142,13 @@ public final class PartReleases {
 
     /** Learns why the group lacks the release. The reason is empty if the group has it, and null after a timeout. */
     private void send(Question question) {
-        byte[] request = FieldBuffer.empty().putByte(ASK_RELEASE).putInt(question.release).toArray();
- long deadlineMillis = exchange.transactions().nowMillis() + parts.settings().answerMillis();
- exchange.call(question.group, request, deadlineMillis, answer -> onAnswer(question, reasonIn(answer)));
+        byte[] request = FieldBuffer.empty()
+                .putByte(ASK_RELEASE)
+                .putInt(question.release)
+                .toArray();
+        long deadlineMillis =
+                exchange.transactions().nowMillis() + parts.settings().answerMillis();
+        exchange.call(question.group, request, deadlineMillis, answer -> onAnswer(question, reasonIn(answer)));
     }
 
     private synchronized void onAnswer(Question question, @Nullable String reason) {

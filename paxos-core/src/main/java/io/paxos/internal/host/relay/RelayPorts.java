@@ -35,9 +35,8 @@ public interface RelayPorts {
 
     boolean isReachable(NodeId host);
 
-
     /** Returns whether new transactions and messages use version 2 of the exchange. */
- boolean writesExchange2();
+    boolean writesExchange2();
 
     void send(NodeId to, Message.Relayed message);
 

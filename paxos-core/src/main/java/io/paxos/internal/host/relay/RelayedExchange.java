@@ -199,7 +199,7 @@ public final class RelayedExchange {
         @Override
         public boolean ensureEnabled() {
             enable();
- return ports.placement().hasExchange();
+            return ports.placement().hasExchange();
         }
 
         @Override
@@ -261,11 +261,11 @@ public final class RelayedExchange {
                 Consumer<Routes> onLoaded,
                 Consumer<CommandOutcome.Refused> onFailed) {
             if (isClosed) {
- onFailed.accept(Relay.CLOSED);
- return;
- }
- enable();
- if (!mustBeCurrent && ports.placement().hasExchange()) {
+                onFailed.accept(Relay.CLOSED);
+                return;
+            }
+            enable();
+            if (!mustBeCurrent && ports.placement().hasExchange()) {
                 onLoaded.accept(this);
             } else if (nowMillis >= deadlineMillis) {
                 String detail = "the placement did not answer in time";

@@ -29,8 +29,8 @@ public record SubmissionMarks(NodeId self, RelayPorts ports) {
     }
 
     boolean allowsVersion2() {
- return ports.writesExchange2() && ports.placement().settings() != null;
- }
+        return ports.writesExchange2() && ports.placement().settings() != null;
+    }
 
     /** A wrong answer costs only time: the coordinator's lock stays until the deciding group answers. */
     private boolean seemsToServe(int group) {

@@ -66,7 +66,6 @@ public interface Application {
         return true;
     }
 
-
     /** Like {@link #capture()}, in a format that every member with the agreed release reads. */
     default CapturedState capture(int agreedRelease) {
         return capture();

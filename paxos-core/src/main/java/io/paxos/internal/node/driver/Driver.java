@@ -2,7 +2,6 @@
 package io.paxos.internal.node.driver;
 
 import io.paxos.internal.base.GroupRange;
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.Founding;

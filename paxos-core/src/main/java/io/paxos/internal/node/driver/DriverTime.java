@@ -63,7 +63,8 @@ public final class DriverTime {
     }
 
     /**
-     * A joining node trusts no voter until it has learned of its own addition. Before that, it can lack members, and take the founders for the majority.
+     * A joining node trusts no voter until it has learned of its own addition. Before that, it can lack members, and
+     * take the founders for the majority.
      */
     public void compareClocks(KnownMembers members, MemberId member, long nowMillis) {
         MembershipHistory history = members.history();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.message.Message.DurableProgress;
 import io.paxos.internal.model.DurableState;
@@ -81,5 +80,4 @@ public final class FrameSender {
     public @Nullable Founding founding() {
         return founding;
     }
-
 }

@@ -143,5 +143,4 @@ public final class FailureStore {
         new FailureFile(failure, recent.all(), promises.all())
                 .writeTo(directory, FailureFile.NAME, !archives.isEmpty());
     }
-
 }

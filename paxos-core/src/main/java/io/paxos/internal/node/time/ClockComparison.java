@@ -129,7 +129,7 @@ public final class ClockComparison {
             recent.sort(Comparator.comparingLong(Reading::lowMicros).reversed());
             clock.verdict = new CommitClock.Verdict(nowMicros, recent.get(majority - 1).lowMicros, true);
         }
-        if ( clock.seenMicros() == 0) {
+        if (clock.seenMicros() == 0) {
             clock.observe(clock.confirmedMicros());
         }
     }

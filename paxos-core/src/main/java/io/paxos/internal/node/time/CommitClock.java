@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.time;
 
-import io.paxos.model.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +61,6 @@ public final class CommitClock {
 
     /** Null until a majority has answered. */
     volatile @Nullable Verdict verdict;
-
 
     public CommitClock(TimeSettings settings, TimeSource source) {
         this.source = source;

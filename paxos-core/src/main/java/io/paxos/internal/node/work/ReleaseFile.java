@@ -101,10 +101,10 @@ public final class ReleaseFile {
             return FieldBuffer.read(file.slice(start, end - start), in -> {
                 boolean isOwn = in.getText().equals(cluster);
                 List<Seen> reports = in.getList(() -> {
- var seen = new Seen(new NodeId(in.getInt()), in.getInt(), in.getInt(), in.getInt());
- in.getBoolean(); // Only version 0.6.0 uses the flag.
- return seen;
- });
+                    var seen = new Seen(new NodeId(in.getInt()), in.getInt(), in.getInt(), in.getInt());
+                    in.getBoolean(); // Only version 0.6.0 uses the flag.
+                    return seen;
+                });
                 return isOwn ? reports : List.of();
             });
         } catch (MalformedFrameException malformed) {

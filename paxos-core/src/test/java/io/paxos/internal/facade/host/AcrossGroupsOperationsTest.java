@@ -193,10 +193,13 @@ class AcrossGroupsOperationsTest {
 
     @Test
     void aStoppedTargetFillsTheOutbox() {
- try (var hosts = TestHostCluster.<Accounts>builder(group -> new Accounts()).hosts(3).groups(2)
- .configure(builder -> builder.replicas(1).meteredGroupsMax(1)).start()) {
- PaxosHost<Accounts> host = hosts.host(2);
- hosts.stop(hosts.host(1));
+        try (var hosts = TestHostCluster.<Accounts>builder(group -> new Accounts())
+                .hosts(3)
+                .groups(2)
+                .configure(builder -> builder.replicas(1).meteredGroupsMax(1))
+                .start()) {
+            PaxosHost<Accounts> host = hosts.host(2);
+            hosts.stop(hosts.host(1));
             for (int sent = 0; sent < STANDARD.outboxMessagesMax(); sent += 1_024) {
                 Stream.generate(() -> host.submit(send(CAT, 1, ANN)))
                         .limit(1_024)

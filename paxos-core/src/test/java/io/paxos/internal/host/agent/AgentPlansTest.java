@@ -36,9 +36,10 @@ class AgentPlansTest implements PlainHostPorts {
         Placement corrected = accepted(PLANNED, ofWitness.next(PLANNED, false));
         assertTrue(corrected.isWitness(n(3)));
         assertNull(ofWitness.next(corrected, false));
-        assertEquals(List.of(), problems.stream().filter(problem -> !problem.isEmpty()).toList());
+        assertEquals(
+                List.of(),
+                problems.stream().filter(problem -> !problem.isEmpty()).toList());
     }
-
 
     @Test
     void aLaterHostOnlyReportsAWrongRole() {
@@ -84,7 +85,6 @@ class AgentPlansTest implements PlainHostPorts {
     public boolean isReachable(NodeId host) {
         return !unreachable.contains(host);
     }
-
 
     @Override
     public void onRoleProblem(String problem) {

@@ -2,12 +2,10 @@
 package io.paxos.internal.host.agent;
 
 import io.paxos.internal.host.link.TickGate;
-import io.paxos.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** The ports of a host that has no limits, and never makes a replica dormant. */
 public interface PlainHostPorts extends HostPorts {
-
 
     @Override
     default CapacitySource capacity() {

@@ -3,8 +3,6 @@ package io.paxos.internal.host.agent;
 
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.node.apply.Fork;
-import io.paxos.model.NodeId;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A replica that never splits and never becomes dormant. */

@@ -71,10 +71,9 @@ final class SubmissionMarksTest {
         assertEquals(Mark.VERSION_2, markOf(1, 9));
     }
 
-
     @Test
     void anUnreachableHostDoesNotDelayVersion2() {
- reachable = nodes(2);
+        reachable = nodes(2);
 
         assertEquals(Mark.DELEGATING, markOf(1, 2));
     }

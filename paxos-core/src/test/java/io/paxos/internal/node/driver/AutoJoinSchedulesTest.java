@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.internal.message.Message;
 import io.paxos.internal.node.driver.AutoJoinCluster.Pod;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.model.NodeId;
@@ -354,5 +353,4 @@ class AutoJoinSchedulesTest {
         assertTrue(cluster.voters().contains(healthy.directory));
         assertFalse(cluster.voters().contains(stalled.directory));
     }
-
 }

@@ -15,7 +15,6 @@ import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipCommands;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.model.Proposal;
-import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.model.Value;
 import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
@@ -48,7 +47,6 @@ class FrameFilterTest {
     private boolean admits(MemberId from, Message message, boolean journalBehind) {
         return filter.admits(new Frame(FOUNDING.id(), 0, from, 1, message), FOUNDING, journalBehind, false);
     }
-
 
     @Test
     void bootsOfDirectoriesOutsideTheMembershipAreForgotten() {
@@ -116,7 +114,7 @@ class FrameFilterTest {
         }
         assertTrue(admits(WIPED, message), message::toString);
         assertTrue(admits(LEARNER, message), message::toString);
- return "cluster";
+        return "cluster";
     }
 
     @Test

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
-import io.paxos.message.Frame;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.admission.RefusalTexts;
@@ -14,6 +12,7 @@ import io.paxos.internal.base.admission.ReleaseMemory.Seen;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import java.util.HashMap;
 import java.util.List;
@@ -85,7 +84,6 @@ class ReleaseAgreementTest {
         assertEquals(List.of(3, 3, 3), agreedAfterAWhile());
     }
 
-
     @Test
     void oneMemberThatHoldsTheReleaseBackHoldsItForAll() {
         for (int ofOthers : List.of(0, Integer.MAX_VALUE)) {
@@ -108,26 +106,28 @@ class ReleaseAgreementTest {
 
     @Test
     void aReportWithoutItsLimitDoesNotHideAHold() {
- upgrade(1);
- cluster.options = cluster.options.withAutomaticReleaseMax(3);
- var before = cluster.lost;
- cluster.lost = sent -> {
- Frame frame = sent.frame();
- if (frame.sender().node().number() == 3 && frame.message() instanceof Message.LimitedState limited) {
- cluster.node(sent.to().number()).inbox.add(new Frame(frame.founding(), 0, frame.sender(), frame.boot(), limited.state()));
- return true;
- }
- return false;
- };
- restart(1, 3);
- restart(2, 3);
- assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+        upgrade(1);
+        cluster.options = cluster.options.withAutomaticReleaseMax(3);
+        var before = cluster.lost;
+        cluster.lost = sent -> {
+            Frame frame = sent.frame();
+            if (frame.sender().node().number() == 3 && frame.message() instanceof Message.LimitedState limited) {
+                cluster.node(sent.to().number())
+                        .inbox
+                        .add(new Frame(frame.founding(), 0, frame.sender(), frame.boot(), limited.state()));
+                return true;
+            }
+            return false;
+        };
+        restart(1, 3);
+        restart(2, 3);
+        assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
 
- cluster.lost = before;
- assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
- assertNull(confirm(3));
- assertEquals(List.of(3, 3, 3), agreedAfterAWhile());
- }
+        cluster.lost = before;
+        assertEquals(List.of(1, 1, 1), agreedAfterAWhile());
+        assertNull(confirm(3));
+        assertEquals(List.of(3, 3, 3), agreedAfterAWhile());
+    }
 
     @Test
     void aCutOffNodeDeliversNoRiseAfterTheOthersWereRolledBack() {
@@ -260,7 +260,6 @@ class ReleaseAgreementTest {
         assertEquals(NEEDS + "the agreed release is 1, so first confirm the new one", refusalOfCommandOf(3));
     }
 
-
     @Test
     void aRiseWaitsForTheReportOfAMemberThatRuns() {
         upgrade(0);
@@ -322,5 +321,4 @@ class ReleaseAgreementTest {
 
         assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(3));
     }
-
 }

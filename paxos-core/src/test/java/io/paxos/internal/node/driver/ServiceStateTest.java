@@ -92,5 +92,4 @@ class ServiceStateTest {
         cluster.down.add(followerId.number());
         assertEquals(List.of(followerId), survey());
     }
-
 }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.message.Message.ComparisonAnswer;
 import io.paxos.internal.message.Message.ComparisonOrder;
@@ -330,9 +329,9 @@ class StateComparisonTest {
 
     @Test
     void aWitnessIsLeftOut() {
- cluster = new TurnedCluster(3);
- cluster.makeWitness(3);
- start("a", "b", "c");
+        cluster = new TurnedCluster(3);
+        cluster.makeWitness(3);
+        start("a", "b", "c");
         awaitComparison();
         sent.clear();
         cluster.run(4 * PAUSE);

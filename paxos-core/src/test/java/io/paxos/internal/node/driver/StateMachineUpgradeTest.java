@@ -5,14 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.internal.message.Message;
 import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.internal.node.driver.state.Divergence;
-import io.paxos.message.Frame;
-import io.paxos.model.FoundingId;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Clusters whose members run different releases of a state machine, or read different frame versions. */
@@ -91,8 +86,6 @@ class StateMachineUpgradeTest {
                         .map(node -> node.driver.status().divergences())
                         .toList());
     }
-
-
 
     @Test
     void aReturningMemberIsComparedBeforeTheIntervalEnds() {

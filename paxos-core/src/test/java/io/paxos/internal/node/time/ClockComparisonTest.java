@@ -126,7 +126,7 @@ class ClockComparisonTest {
         now += SECOND;
 
         assertTrue(first.clock.timestampMicros() > 0);
- assertEquals(List.of(), first.clock.problems());
+        assertEquals(List.of(), first.clock.problems());
     }
 
     @ParameterizedTest

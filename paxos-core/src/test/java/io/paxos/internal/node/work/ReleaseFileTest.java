@@ -20,8 +20,7 @@ class ReleaseFileTest {
             + "0000000200000002000000030000000101" + "0000000300000002000000020000000000" + "5c82f385";
 
     private static final NodeId N2 = new NodeId(2);
-    private static final List<Seen> REPORTS =
-            List.of(new Seen(N2, 2, 3, 1), new Seen(new NodeId(3), 2, 2, 0));
+    private static final List<Seen> REPORTS = List.of(new Seen(N2, 2, 3, 1), new Seen(new NodeId(3), 2, 2, 0));
 
     private final AtomicInteger changes = new AtomicInteger();
 

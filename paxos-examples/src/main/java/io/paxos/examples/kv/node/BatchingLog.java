@@ -4,7 +4,6 @@ package io.paxos.examples.kv.node;
 import io.paxos.ReadLevel;
 import io.paxos.examples.kv.redis.KvLog;
 import io.paxos.examples.kv.store.KvCommand;
-import io.paxos.examples.kv.store.KvCommand.Operation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -185,7 +184,6 @@ final class BatchingLog implements KvLog {
             batch.fail(thrown);
         }
     }
-
 
     @Override
     public Optional<Instant> timeOfDay() {

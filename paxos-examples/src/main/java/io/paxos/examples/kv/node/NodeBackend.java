@@ -13,7 +13,6 @@ import io.paxos.examples.kv.KvServer;
 import io.paxos.examples.kv.cluster.ClusterRoutes;
 import io.paxos.examples.kv.redis.KvLog;
 import io.paxos.examples.kv.redis.Saves;
-import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.facade.SessionGateway;

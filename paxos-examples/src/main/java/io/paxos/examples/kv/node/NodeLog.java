@@ -8,7 +8,6 @@ import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
-import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.kv.node.BatchingLog.Read;
 import io.paxos.examples.kv.redis.ErrorCode;
 import io.paxos.examples.kv.redis.KvLog;
@@ -24,7 +23,6 @@ import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
-import io.paxos.transport.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -73,11 +71,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private static final Duration EMPTY_NODE_TIMEOUT = Duration.ofMillis(100);
 
     /** The parts that exist once the node runs. The node replays its log up to its startup commit index. */
-    private record Running(
-            PaxosNode node,
-            OnceSessions onceSessions,
-            ExpiryTicker expiry,
-            long startupCommitIndex) {}
+    private record Running(PaxosNode node, OnceSessions onceSessions, ExpiryTicker expiry, long startupCommitIndex) {}
 
     private final KvStateMachine stateMachine;
     private final StoreGate storeGate;
@@ -107,8 +101,8 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     }
 
     /** Begins to serve requests. */
- void startServing(PaxosNode node, OnceSessions once) {
- start(node, once);
+    void startServing(PaxosNode node, OnceSessions once) {
+        start(node, once);
         timer = startTimer(this::poll);
     }
 
@@ -216,7 +210,6 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
         return !replayed;
     }
 
-
     @Override
     public CompletableFuture<byte[]> submit(KvCommand command) {
         return submitAll(List.of(command)).get(0);
@@ -235,8 +228,8 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
         for (KvCommand command : commands) {
             byte[] encoded = command.encode();
             byte[] refusal = storeGate.refusal(encoded, usedBytes);
- refusals.add(refusal);
- if (refusal == null) {
+            refusals.add(refusal);
+            if (refusal == null) {
                 together.add(encoded);
             }
         }
@@ -245,14 +238,13 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
         boolean replaying = isReplaying();
         List<CompletableFuture<byte[]>> replies = new ArrayList<>(commands.size());
         for (byte[] refusal : refusals) {
- CompletableFuture<byte[]> result = refusal == null ? submitted.next() : CompletableFuture.completedFuture(refusal);
+            CompletableFuture<byte[]> result =
+                    refusal == null ? submitted.next() : CompletableFuture.completedFuture(refusal);
             replies.add(
                     replaying ? result.exceptionally(LogErrors::replyToWrite).thenApply(this::explainLoading) : result);
         }
         return replies;
     }
-
-
 
     /** Replaces a {@code TRYAGAIN} error with {@code LOADING} while the node still replays its log. */
     private byte[] explainLoading(byte[] reply) {

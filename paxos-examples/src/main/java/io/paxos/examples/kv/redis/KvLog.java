@@ -8,7 +8,6 @@ import io.paxos.examples.kv.node.OnceCommand;
 import io.paxos.examples.kv.node.RedisMembers;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.kv.store.KvCommand;
-import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.operator.MemberReply;
 import java.time.Instant;
@@ -27,7 +26,6 @@ public interface KvLog {
 
     /** Executes a command through the log. */
     CompletableFuture<byte[]> submit(KvCommand command);
-
 
     /**
      * Executes a read without a log entry.

@@ -174,5 +174,4 @@ public final class DiskKvStateMachine extends KvStateMachine implements KeyedDis
         }
         keyspace.close();
     }
-
 }

@@ -185,7 +185,6 @@ public sealed class KvStateMachine
         return keyspace;
     }
 
-
     /**
      * Returns the slot of the last command that this process applied, or 0. Unlike the node's status, it never lags
      * behind a reply. Any thread may call it.

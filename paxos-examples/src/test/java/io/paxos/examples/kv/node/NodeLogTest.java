@@ -3,7 +3,6 @@ package io.paxos.examples.kv.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,10 +22,7 @@ import io.paxos.internal.model.PieceMemory;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.Transport;
-import io.paxos.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,8 +127,6 @@ class NodeLogTest {
         }
     }
 
-
-
     @Test
     void readWithAMaximumAgeNeedsNoQuorumUntilItsStateIsTooOld() throws IOException {
         InProcessKvNode first = start(1, Duration.ofMillis(300));
@@ -146,8 +140,6 @@ class NodeLogTest {
         assertTrue(first.ask("READONLY MAXAGE 0").startsWith("-ERR MAXAGE is outside"));
         assertEquals(0, first.log.readCounts.linearizable.sum() + first.log.readCounts.local.sum());
     }
-
-
 
     @Test
     void errorsBeginWithTryAgainWithoutALeader() throws IOException {

@@ -59,7 +59,6 @@ class UnixTimeWritesTest {
         assertLogged(parse("PEXPIRE k -10000"));
     }
 
-
     @Test
     void heldWritesHaveNoEffectIfTheLogIsUnavailable() {
         var plain = writes.submit(parse("EXPIREAT k 15"), Runnable::run);
@@ -112,7 +111,6 @@ class UnixTimeWritesTest {
         public Optional<Instant> timeOfDay() {
             return isClockConfirmed ? Optional.of(Instant.ofEpochMilli(nowMillis)) : Optional.empty();
         }
-
 
         @Override
         public CompletableFuture<byte[]> read(KvCommand command, ReadLevel level, ReadGate gate) {

@@ -102,7 +102,9 @@ final class ExchangeScenes {
         if (random.nextInt(4) == 0) { // Transactions then begin in version 1 of the exchange, and end in version 2.
             hosts.setWritesExchange1(true);
             hosts.scheduler()
-                    .after(random.nextLong(1, hosts.config().faultPhaseMicros() + 2), () -> hosts.setWritesExchange1(false));
+                    .after(
+                            random.nextLong(1, hosts.config().faultPhaseMicros() + 2),
+                            () -> hosts.setWritesExchange1(false));
         }
     }
 

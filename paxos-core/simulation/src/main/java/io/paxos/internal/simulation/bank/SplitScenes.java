@@ -171,7 +171,7 @@ public final class SplitScenes {
     private void requireAnswers() {
         SimulatedHostProcess sender = cluster.firstServingHost().process();
         if (sender == null) {
- return;
+            return;
         }
         List<CommandOutcome> outcomes = new ArrayList<>();
         IntStream.range(0, KeyedCommand.KEYS).forEach(key -> clients.submit(sender, key, outcomes::add));

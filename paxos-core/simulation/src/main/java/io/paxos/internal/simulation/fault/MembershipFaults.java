@@ -182,5 +182,4 @@ public final class MembershipFaults implements FaultScheduler.Fault {
             node.pause(1_000 * faultScheduler.logUniform(10, 2_000));
         }
     }
-
 }

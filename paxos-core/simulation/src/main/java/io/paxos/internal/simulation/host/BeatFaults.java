@@ -2,7 +2,6 @@
 package io.paxos.internal.simulation.host;
 
 import io.paxos.internal.simulation.FaultClass;
-import io.paxos.internal.simulation.bank.KeyHistories;
 import io.paxos.model.NodeId;
 import java.util.Set;
 import java.util.SplittableRandom;

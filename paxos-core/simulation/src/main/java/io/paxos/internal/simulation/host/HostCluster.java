@@ -15,7 +15,6 @@ import io.paxos.internal.host.placement.PlacementPlanner;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.internal.host.placement.PlannedHost;
 import io.paxos.internal.host.relay.RelaySettings;
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.Founding;
@@ -334,7 +333,6 @@ public final class HostCluster {
         return host(checks.latest().servingHosts().get(0).node());
     }
 
-
     String zoneOf(NodeId host) {
         return zones.isEmpty() ? "" : zones.get(host.number() - 1);
     }
@@ -365,8 +363,8 @@ public final class HostCluster {
     }
 
     boolean writesExchange2() {
- return !writesExchange1;
- }
+        return !writesExchange1;
+    }
 
     /** Lets the hosts write version 1 of the exchange, as stored logs hold it. The end of the faults resets it. */
     public void setWritesExchange1(boolean isOn) {

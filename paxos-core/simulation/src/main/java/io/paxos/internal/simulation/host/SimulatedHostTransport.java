@@ -87,8 +87,6 @@ public final class SimulatedHostTransport implements Transport {
         peersWithoutBeats = peers;
     }
 
-
-
     /** Returns when a replica last sent a frame. */
     long groupFrameMicros() {
         return groupFrameMicros;

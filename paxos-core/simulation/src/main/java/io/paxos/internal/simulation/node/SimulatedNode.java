@@ -184,8 +184,6 @@ public final class SimulatedNode {
         joined = true;
     }
 
-
-
     /** Returns whether the node's current or last process keeps its state in a store. */
     public boolean hasStore() {
         return hasStore;

@@ -10,7 +10,6 @@ import io.paxos.internal.group.exchange.Exchange;
 import io.paxos.internal.journal.Journal;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Command;
-import io.paxos.internal.model.DurableRecord;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.apply.Application;
@@ -701,7 +700,6 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
     public void queueWrites(List<JournalWrite> writes) {
         journalWriter.add(writes);
     }
-
 
     @Override
     public void flushFrames() {

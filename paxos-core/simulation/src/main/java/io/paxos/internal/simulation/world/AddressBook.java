@@ -75,7 +75,8 @@ public final class AddressBook {
 
     /** Creates the ports of a starting process. */
     public PeerPorts newPorts(SimulatedNode node, long boot, SimulatedTransport transport, SimulatedNetwork network) {
-        AddressPorts ports = new AddressPorts(network, transport, new MemberAddress(node.member(), boot, transport.address()));
+        AddressPorts ports =
+                new AddressPorts(network, transport, new MemberAddress(node.member(), boot, transport.address()));
         latestProcesses.put(node.id(), ports);
         return ports;
     }

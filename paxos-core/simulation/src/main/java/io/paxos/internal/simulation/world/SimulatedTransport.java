@@ -44,7 +44,7 @@ public final class SimulatedTransport {
 
     void setPeers(List<Peer> peers) {
         peersInLog.clear();
- peers.forEach(peer -> peersInLog.put(peer.node(), peer));
+        peers.forEach(peer -> peersInLog.put(peer.node(), peer));
     }
 
     public Set<NodeId> configuredNodes() {
@@ -85,7 +85,7 @@ public final class SimulatedTransport {
     void connect(SimulatedTransport receiver) {
         receiver.inboundPeers.add(self);
         receiver.announcedAddresses.put(self, address);
- announcedAddresses.put(receiver.self, receiver.address);
+        announcedAddresses.put(receiver.self, receiver.address);
     }
 
     void disconnect(SimulatedTransport receiver) {

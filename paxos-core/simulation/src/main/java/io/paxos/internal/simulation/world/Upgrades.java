@@ -5,7 +5,6 @@ import io.paxos.internal.message.Skip;
 import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.model.Entry;
-import io.paxos.model.NodeId;
 
 /** Deploys builds of the state machine on one log, also faulty ones, and judges them. The defaults do nothing. */
 public interface Upgrades {
@@ -24,7 +23,6 @@ public interface Upgrades {
     default boolean changesReleases() {
         return false;
     }
-
 
     /** Returns the release that a command needs, before it enters the log. */
     default int requiredRelease(byte[] command) {

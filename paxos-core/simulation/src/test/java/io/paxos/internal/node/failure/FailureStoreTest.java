@@ -53,7 +53,6 @@ class FailureStoreTest {
         assertEquals(2, versionOfMainFile(), "version 0.5.0 would miss the archives");
     }
 
-
     @Test
     void anArchiveIsDeletedWithItsLastSlot() throws IOException {
         FailureStore store = storeWith(SKIPS);

@@ -146,7 +146,6 @@ class MembershipScenesTest {
         scene.assertWorks();
     }
 
-
     @Test
     void aRemovedNodeReturnsOnlyWithANewDirectory() {
         MembershipScene scene = new MembershipScene(3);

@@ -245,8 +245,6 @@ class MembershipPropertiesTest {
         assertViolates("knows all slots up to 2", () -> vote(2, Command.noOp()));
     }
 
-
-
     @Test
     void aRemovedVoterMayPromiseOnlyUntilItKnowsTheCompletion() {
         changeAndFill(new RemovedMembersAreSilent());

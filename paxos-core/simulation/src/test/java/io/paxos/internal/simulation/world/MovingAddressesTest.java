@@ -72,7 +72,6 @@ class MovingAddressesTest {
         assertFalse(n1.connectsTo(N2, "b"));
     }
 
-
     @Test
     void twoVotersThatMoveAtOnceFindEachOtherThroughTheLog() {
         MembershipScene scene = new MembershipScene(3);

@@ -65,7 +65,6 @@ public final class NodeSession {
      */
     private long lastResentGap;
 
-
     private boolean open;
 
     public NodeSession(
@@ -382,7 +381,6 @@ public final class NodeSession {
     public long oldestSent() {
         return commands.hasSent() ? commands.firstUnapplied() : 0;
     }
-
 
     public SessionId id() {
         return id;

@@ -15,12 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param isCurrent whether the node has applied the log from before its start. Until then, the number may be too low
  * @param absent the unreachable members, while an automatic rise is due
  */
-public record AgreedRelease(
-        int number,
-        int automaticMax,
-        int onDemandMax,
-        boolean isCurrent,
-        List<NodeId> absent) {
+public record AgreedRelease(int number, int automaticMax, int onDemandMax, boolean isCurrent, List<NodeId> absent) {
     /** The view of a node whose state machine has release 0 or 1. */
     public static final AgreedRelease UNUSED = new AgreedRelease(1, 0, 0, true, List.of());
 
@@ -33,8 +28,6 @@ public record AgreedRelease(
     boolean covers(int required) {
         return number > 1 && required <= number;
     }
-
-
 
     /** Returns why a command cannot enter the log, although all members have reported its release. */
     Objection objectionTo(int required) {

@@ -143,7 +143,6 @@ final class ChangeMessages {
                         + ": start the node with an empty one");
     }
 
-
     /** Explains the leader's answer to the request for {@code next}. */
     static Open deferred(Message.ChangeAnswer answer, Membership next, MemberTable table, KnownMembers members) {
         ProgressReports reports = members.reports;
@@ -154,7 +153,10 @@ final class ChangeMessages {
             case NOT_CAUGHT_UP ->
                 new Open(Reason.NOT_CAUGHT_UP, reports.describeFutureVoter(answer.node(), answer.lag()));
             case NO_QUORUM -> noQuorum(next, answer.node(), reports, members.wipedVoters());
-            case UPGRADE_REQUIRED -> new Open(Reason.UPGRADE_REQUIRED, "the leader takes " + answer.node() + " for an old version: upgrade the leader");
+            case UPGRADE_REQUIRED ->
+                new Open(
+                        Reason.UPGRADE_REQUIRED,
+                        "the leader takes " + answer.node() + " for an old version: upgrade the leader");
         };
     }
 
@@ -183,5 +185,4 @@ final class ChangeMessages {
     private static String names(List<NodeId> nodes) {
         return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
     }
-
 }

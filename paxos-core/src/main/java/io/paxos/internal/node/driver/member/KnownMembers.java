@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.Incarnation;
@@ -239,8 +238,6 @@ public final class KnownMembers {
         }
     }
 
-
-
     /** Whether this node is the only voter, also of a change in progress. */
     boolean isOnlyVoter() {
         return isOnlyVoter;
@@ -316,5 +313,4 @@ public final class KnownMembers {
         applied.addresses().forEach((node, inLog) -> all.merge(node, inLog, NodeAddress::updatedBy));
         return all;
     }
-
 }

@@ -53,8 +53,7 @@ public record MemberReleases(
 
     /** Returns the release that all members run, if only a confirmation or a new command raises it. Otherwise 0. */
     public int unconfirmed() {
-        boolean isKnown =
-                agreed.isCurrent() && silent.isEmpty();
+        boolean isKnown = agreed.isCurrent() && silent.isEmpty();
         return isKnown && common > Math.max(agreed.number(), agreed.automaticMax()) ? common : 0;
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message.Settings;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.DriverPorts;
@@ -33,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class MemberSettings {
     /** Writes count as blocked after this many maximum election timeouts without a result. */
     private static final int BLOCKED_TIMEOUTS = 6;
-
 
     /** The name by which a report shows that its sender knows the new formats. Older members ignore it. */
     private static final String NEW_FORMATS = "featureLevel2";
@@ -159,7 +157,6 @@ public final class MemberSettings {
         publish(values);
         checkWrites(nowMillis);
     }
-
 
     private void send(NodeId to, Map<String, String> values, boolean wantsReply) {
         outbox.send(to, new Settings(options.limits().batchBytesMax(), values, wantsReply));

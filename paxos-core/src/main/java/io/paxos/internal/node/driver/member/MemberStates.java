@@ -4,7 +4,6 @@ package io.paxos.internal.node.driver.member;
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.admission.ReleaseMemory;
 import io.paxos.internal.base.admission.ReleaseMemory.Seen;
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message.MemberState;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.protocol.Timing;
@@ -195,8 +194,6 @@ final class MemberStates {
         outbox.accept(node, own.get(true));
     }
 
-
-
     /** Returns whether the node seems to run, and still has time to report the release of its process. */
     boolean isReportExpected(NodeId node) {
         return ports.isReachable(node)
@@ -206,7 +203,7 @@ final class MemberStates {
 
     boolean hasCurrentReport(NodeId node) {
         Report report = reports.get(node);
-        return report != null && !isOfOtherProcess(report) && !lacksLimit(report);
+        return report != null && !isOfOtherProcess(report);
     }
 
     /** Returns whether the report may hide a hold. Version 0.6.0 omits its limit if it sees too low a frame version. */
@@ -265,8 +262,6 @@ final class MemberStates {
     int lowestLimit() {
         return lowestLimit;
     }
-
-
 
     @Nullable
     Report reportOf(NodeId node) {

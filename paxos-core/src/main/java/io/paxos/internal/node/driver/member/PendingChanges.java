@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.member;
 
-import io.paxos.internal.message.ChangeObstacle;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.apply.MemberTable;
@@ -118,7 +117,6 @@ public final class PendingChanges {
             }
         }
     }
-
 
     /** Advances all requests and checks their deadlines, once per heartbeat interval. */
     void endIteration(boolean removed) {

@@ -3,7 +3,6 @@ package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.admission.ReleaseMemory;
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.node.apply.UsedRelease;
 import io.paxos.internal.node.driver.DriverPorts;
@@ -48,7 +47,6 @@ public final class ReleaseAgreement {
 
     private IntSupplier applied = () -> 1;
     private IntUnaryOperator ofHost = IntUnaryOperator.identity();
-
 
     /** Null unless the node searches the log from before its start. */
     private @Nullable UsedRelease search;
@@ -95,7 +93,6 @@ public final class ReleaseAgreement {
         ofHost = highestOfHost;
     }
 
-
     /** Lets the replay show the release of members that have never reported one. Follows {@link #connect}. */
     public void searchIfNeeded(UsedRelease ofLog) {
         if (own > 0 && !states.neverSeen().isEmpty()) {
@@ -105,8 +102,8 @@ public final class ReleaseAgreement {
     }
 
     /** Adds this node's setting, or 0, to its report. */
- Message withLimit(Message.MemberState state) {
- return own > 1 ? new Message.LimitedState(automaticMax, state) : state;
+    Message withLimit(Message.MemberState state) {
+        return own > 1 ? new Message.LimitedState(automaticMax, state) : state;
     }
 
     /** Publishes the agreed release, and raises it if that is allowed and every member is prepared. */
@@ -132,11 +129,7 @@ public final class ReleaseAgreement {
         int target = Math.min(limit, states.releases().common());
         boolean isDue = target > agreed;
         states.setAgreed(new AgreedRelease(
-                agreed,
-                limit,
-                setting == 0 ? own : followed,
-                session.isOpen(),
-                isDue ? absent() : List.of()));
+                agreed, limit, setting == 0 ? own : followed, session.isOpen(), isDue ? absent() : List.of()));
         if (submitted > agreed && !mayStaySubmitted(isReady)) {
             session.withdrawRises();
             submitted = 0;
@@ -175,8 +168,7 @@ public final class ReleaseAgreement {
 
     /** A member that runs may have been rolled back since its last report, so the rise waits briefly for a new one. */
     private boolean mayRiseFor(int required) {
-        return states.releases().risesFor(required)
-                && members.others().stream().noneMatch(states::isReportExpected);
+        return states.releases().risesFor(required) && members.others().stream().noneMatch(states::isReportExpected);
     }
 
     /** Returns whether an automatic rise waits for a member. */
@@ -225,12 +217,9 @@ public final class ReleaseAgreement {
                 : AgreedRelease.PENDING;
     }
 
-
-
     private List<NodeId> absent() {
         return members.others().stream()
                 .filter(node -> !ports.isReachable(node))
                 .toList();
     }
-
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
-import io.paxos.internal.message.FrameFormat;
-import io.paxos.internal.message.Message;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.apply.AppliedReport;
@@ -22,7 +20,6 @@ import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.member.WitnessLog;
 import io.paxos.internal.node.driver.read.RetainedLog;
 import io.paxos.model.MemberId;
-import io.paxos.model.NodeId;
 import java.util.function.Consumer;
 
 /**
@@ -103,7 +100,6 @@ public final class SnapshotCoordinator {
             setFounding(adopted);
         }
     }
-
 
     private void retainServed() {
         provider.retainServed();

@@ -13,7 +13,6 @@ import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +56,6 @@ final class SnapshotFetch {
 
     /** Whether to fetch the oldest suitable snapshot, so that the log after it is fetched too. */
     private boolean wantsOldest;
-
-
 
     /** Whether the sources keep the log after a snapshot that they serve, however far other members have trimmed. */
     private boolean fetchesCopies;
@@ -158,7 +155,6 @@ final class SnapshotFetch {
     void orderSnapshots() {
         fetchesCopies = true;
     }
-
 
     /** Sets the members that can serve snapshots. */
     void members(List<NodeId> others) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message.ComparisonAnswer;
 import io.paxos.internal.message.Message.ComparisonOrder;
 import io.paxos.internal.model.Membership;
@@ -145,9 +144,7 @@ public final class StateComparison {
     }
 
     private void orderIfDue(ComparisonSchedule due, long nowMillis) {
-        List<NodeId> running = partners().stream()
-                .filter(ports::isReachable)
-                .toList();
+        List<NodeId> running = partners().stream().filter(ports::isReachable).toList();
         boolean lacksAnswer = !answers.hasAnswered(self.node(), due.orderedSlot())
                 || running.stream().anyMatch(node -> !answers.hasAnswered(node, due.orderedSlot()));
         boolean lacksFiles = running.stream().anyMatch(answers::lacksFilesFor);

@@ -113,7 +113,6 @@ interface StatePolicy {
     /** Whether this node asks all members for the log before it fetches a snapshot. */
     boolean prefersLog();
 
-
     /** Answers a request, or returns false to let the caller serve it. */
     default boolean takeRequest(NodeId from, SnapshotRequest request) {
         return false;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.state;
 
-import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message.SnapshotOrder;
 import io.paxos.internal.message.Message.SnapshotRequest;
 import io.paxos.internal.node.driver.ApplyFeed;
@@ -35,7 +34,6 @@ final class WitnessPolicy extends MemoryPolicy {
     public boolean trimsAtAnySlot() {
         return true;
     }
-
 
     @Override
     public boolean takeRequest(NodeId from, SnapshotRequest request) {

@@ -110,7 +110,6 @@ class LaggingStateMachineTest {
         assertInstanceOf(ChangeOutcome.Done.class, change(leader, ADD_N4.forced()));
     }
 
-
     @Test
     void newVoterMayLagAsFarAsTheLeader() {
         TurnedNode added = cluster.join(4);

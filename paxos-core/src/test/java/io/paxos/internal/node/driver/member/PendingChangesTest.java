@@ -355,7 +355,6 @@ class PendingChangesTest {
         assertTrue(refused.detail().contains(text), refused::detail);
     }
 
-
     @Test
     void addressesEnterTheLogOnlyAfterTheFirstChangeAndFollowAMove() {
         long applied = cluster.leader().driver.status().applied();

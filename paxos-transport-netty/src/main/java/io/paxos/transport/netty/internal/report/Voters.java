@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.report;
 
-import io.paxos.internal.base.admission.RefusalTexts;
 import io.paxos.transport.RestartHazard;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +67,7 @@ public record Voters(InfoFields node) {
 
     private boolean reports(RestartHazard hazard) {
         return node.parts(NodeFields.RESTART_HAZARDS).isYes(NodeFields.nameOf(hazard));
- }
+    }
 
     private static String describe(RestartHazard hazard) {
         return switch (hazard) {

@@ -263,12 +263,12 @@ class ClientTransactionsTest {
         client.submitAndWait(add(ANN, 1), TIMEOUT);
         client.submitAndWait(add(BOB, 1), TIMEOUT);
 
-        ClientGateway replica = hosts.host(1).clients().group(1).orElseThrow();
- List<Command> direct = List.of(transaction(2, new Part(1, List.of(get(ANN)))));
- assertThrows(IllegalArgumentException.class, () -> replica.submit(direct));
- assertFalse(hosts.host(1).clients().hasTransactions());
+        SessionGateway replica = GroupGateways.of(hosts.host(1).clients()).group(1).orElseThrow();
+        List<Command> direct = List.of(transaction(2, new Part(1, List.of(get(ANN)))));
+        assertThrows(IllegalArgumentException.class, () -> replica.submit(direct));
+        assertFalse(GroupGateways.of(hosts.host(1).clients()).hasTransactions());
 
- assertEquals(List.of(11L, 11L), balancesIn(deposit(client, 10, 10).commit()));
+        assertEquals(List.of(11L, 11L), balancesIn(deposit(client, 10, 10).commit()));
     }
 
     @Test
