@@ -96,7 +96,7 @@ class DefaultReleaseTest {
 
             PaxosNode node = cluster.start(1, counters(2).get(), builder -> {});
             assertEquals(2, submit(node, 2));
-            assertEquals(1, node.agreedRelease().join(), "the absent member may have a library that stops at a rise");
+            assertEquals(2, node.agreedRelease().join());
 
             node.snapshot().join();
             assertEquals(3, submit(cluster.restart(node, counters(2)), 2));

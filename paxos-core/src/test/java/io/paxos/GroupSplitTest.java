@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.opentelemetry.api.OpenTelemetry;
 import io.paxos.internal.facade.SessionGateway;
-import io.paxos.internal.host.placement.HostRecord;
 import io.paxos.model.Entry;
 import io.paxos.opentelemetry.PaxosTracing;
 import io.paxos.testing.TestHostCluster;

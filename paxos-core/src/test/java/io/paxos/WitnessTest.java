@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.facade.node.DetailedStatus;
-import io.paxos.internal.message.FrameFormat;
-import io.paxos.internal.message.Message;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.internal.storage.FileStorage;

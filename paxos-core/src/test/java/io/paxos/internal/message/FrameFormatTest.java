@@ -54,8 +54,8 @@ class FrameFormatTest {
         assertEquals(
                 List.of(
                         1, 2, 3, 4, 5, 6, 7, 16, 17, 32, 33, 48, 49, 50, 64, 65, 66, 67, 80, 81, 82, 83, 84, 85, 90, 91,
-                        92, 93, 94, 96, 97, 98, 104, 105, 112, 120, 121, 122, 123, 124, 130, 131, 132, 133, 134, 140,
-                        141, 142, 143, 144, 145, 160, 161, 167, 168, 169, 170, 171, 172),
+                        92, 93, 94, 96, 97, 98, 105, 112, 120, 121, 122, 123, 124, 130, 131, 132, 133, 134, 140, 141,
+                        142, 143, 144, 145, 160, 161, 167, 168, 169, 170, 171, 172),
                 Stream.of(MessageKind.values()).map(MessageKind::code).toList());
         assertEquals(1, MessageKind.codeOf(RefusalReason.NO_LEADER));
         assertEquals(2, MessageKind.codeOf(RefusalReason.OVERLOADED));
@@ -190,7 +190,7 @@ class FrameFormatTest {
 
     @Test
     void stateHashesOutOfRangeAreRefused() {
-        Message hashes = SampleFrames.messages().get(33);
+        Message hashes = SampleFrames.messages().get(32);
         assertLie(hashes, bytes -> bytes.putInt(72, -1), "release -1 is negative");
         assertLie(hashes, bytes -> bytes.put(76, (byte) 0), "an absent hash must be 0");
         assertLie(hashes, bytes -> bytes.putShort(4, (short) 1), "105 is unknown in frame version 1");

@@ -138,7 +138,8 @@ final class ReleaseMutants {
                         Mutant.of("report-hides-hold", "C9", "a report without its limit ends the hold")
                                 .in(
                                         "MemberStates",
-                                        "others.contains(sender) && !lacksLimit(report)", "others.contains(sender)")
+                                        "others.contains(sender) && !lacksLimit(report)",
+                                        "others.contains(sender)")
                                 .caughtBy(
                                         AGREEMENT_TEST + "aReportWithoutItsLimitDoesNotHideAHold",
                                         "runs with upgrades have one version of the library"),

@@ -115,8 +115,8 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private void start(PaxosNode node, OnceSessions once) {
         ExpiryTicker expiry =
                 new ExpiryTicker(stateMachine.keyspace(), node::isLeader, () -> tick(node), System.nanoTime());
-        running = new Running(
-                node, once, expiry, DetailedStatus.of(node.status()).knownChosen());
+        running =
+                new Running(node, once, expiry, DetailedStatus.of(node.status()).knownChosen());
     }
 
     /**

@@ -17,8 +17,6 @@ import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.StoreBound;
 import io.paxos.internal.facade.SessionGateway;
-import io.paxos.internal.facade.node.DetailedStatus;
-import io.paxos.internal.model.PieceMemory;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.Transport;
@@ -144,10 +142,11 @@ class NodeLogTest {
     @Test
     void errorsBeginWithTryAgainWithoutALeader() throws IOException {
         InProcessKvNode alone = start(1, Duration.ofMillis(50));
-        for (String command : List.of("GET k", "SET k v", "SETEX k 9 v", "ONCE me 1 APPEND k v")) {
+        for (String command : List.of("GET k", "SET k v", "SETEX k 9 v")) {
             String reply = alone.ask(command);
             assertTrue(reply.startsWith("-TRYAGAIN "), reply);
         }
+        assertTrue(alone.ask("ONCE me 1 APPEND k v").startsWith("-UNKNOWN "));
     }
 
     @Test

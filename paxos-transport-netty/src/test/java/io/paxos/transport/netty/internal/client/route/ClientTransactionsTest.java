@@ -21,7 +21,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Accounts;
-import io.paxos.Outcome;
 import io.paxos.internal.facade.GroupGateways;
 import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.group.exchange.ExchangeCodec;
@@ -263,7 +262,8 @@ class ClientTransactionsTest {
         client.submitAndWait(add(ANN, 1), TIMEOUT);
         client.submitAndWait(add(BOB, 1), TIMEOUT);
 
-        SessionGateway replica = GroupGateways.of(hosts.host(1).clients()).group(1).orElseThrow();
+        SessionGateway replica =
+                GroupGateways.of(hosts.host(1).clients()).group(1).orElseThrow();
         List<Command> direct = List.of(transaction(2, new Part(1, List.of(get(ANN)))));
         assertThrows(IllegalArgumentException.class, () -> replica.submit(direct));
         assertFalse(GroupGateways.of(hosts.host(1).clients()).hasTransactions());
