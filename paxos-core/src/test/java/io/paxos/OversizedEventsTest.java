@@ -130,7 +130,7 @@ class OversizedEventsTest {
     void aMachineThatCannotUndoLosesTheCommandInAReplay() {
         try (var cluster = start(3, PlainCounter::new)) {
             for (String command : List.of("large", "wrapped")) {
-                var failure = assertThrows(InvalidCommandException.class, () -> submit(cluster.node(1), command));
+                var failure = assertThrows(CommandTooLargeException.class, () -> submit(cluster.node(1), command));
                 assertTrue(failure.getMessage().contains("above the limit of 4194304"), failure.getMessage());
             }
 
@@ -144,12 +144,12 @@ class OversizedEventsTest {
     }
 
     @Test
-    void aMachineThatCanUndoRefusesTheCommand() {
+    void aMachineOfTheLibraryRefusesTheCommand() {
         for (var machines : List.<Supplier<StateMachine>>of(OversizedEventsTest::newValueMachine, RocksCounter::new)) {
             try (var cluster = start(1, machines)) {
                 for (String command : List.of("large", "wrapped")) {
                     var refusal = assertThrows(CommandTooLargeException.class, () -> submit(cluster.node(1), command));
-                    assertTrue(refusal.getMessage().contains("its events exceed 4194304 bytes"), refusal.getMessage());
+                    assertTrue(refusal.getMessage().contains("4194304"), refusal.getMessage());
                 }
 
                 assertEquals("1", submit(cluster.node(1), "a"));

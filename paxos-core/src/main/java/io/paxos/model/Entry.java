@@ -119,14 +119,13 @@ public record Entry(
      * deterministic as results. The method copies the array. To pass another entry to an inner state machine, give it
      * the same {@link #events} and {@link #commitTime}.
      *
-     * <p>If {@code apply} does not catch the refusal of an oversized event, the command has no effect.
-     * {@code ValueMachine} and {@code RocksStateMachine} undo the command, and its submitter gets a
-     * {@code CommandTooLargeException}. {@code SqliteStateMachine} treats it as an error of the data. With any other
-     * machine, the cluster skips the command, and the submitter gets an {@code InvalidCommandException}. Each node then
+     * <p>If {@code apply} does not catch the refusal of an oversized event, the command has no effect, and its
+     * submitter gets a {@code CommandTooLargeException}. {@code SqliteStateMachine} treats it as an error of the data.
+     * {@code RocksStateMachine} and {@code KeyedValueMachine} undo the command. With any other machine, each node
      * replays the log since its last snapshot. If the machine has no snapshots, the node stops, and needs a restart.
      *
-     * <p>Until all members run version 0.7, such a machine keeps the command's earlier changes and events instead. The
-     * submitter then gets an {@code UnknownOutcomeException}.
+     * <p>Until all members run version 0.7, your own machine keeps the command's earlier changes and events instead.
+     * The submitter then gets an {@code UnknownOutcomeException}.
      *
      * @throws IllegalArgumentException beyond {@link #EVENT_BYTES_MAX}, on every replica alike
      * @throws IllegalStateException after {@code apply} has returned

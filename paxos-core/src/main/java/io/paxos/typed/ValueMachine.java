@@ -344,7 +344,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
             state = before;
             if (mayEndWithoutSkip(entry, thrown)) {
                 recent.keepLastCommand();
-                if (!leavesUndoToReplay(entry, thrown)) {
+                if (!leavesUndoToReplay(entry)) {
                     EmittedEvents.markUndone(entry.events(), this, thrown);
                 }
             } else if (thrown instanceof OutOfMemoryError || undoModifications() || !canReplay()) {
@@ -366,15 +366,11 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     }
 
     /**
-     * After the switch, the node skips a command that a refused text has ended, and then replays. Any caller can send
-     * such a text. The state must not decide this, because all replicas and later builds must agree on the skip.
+     * After the switch, the node skips a command that a limit has ended, and then replays, because the step may have
+     * modified the state. The state must not decide this, because all replicas and later builds must agree on the skip.
      */
-    private boolean leavesUndoToReplay(Entry entry, Throwable thrown) {
-        EmittedEvents.LimitException limit = EmittedEvents.LimitException.causing(thrown);
-        return limit != null
-                && limit.isOfText()
-                && EmittedEvents.mustBeWhole(entry.events())
-                && !EmittedEvents.isInner(entry.events(), this);
+    private boolean leavesUndoToReplay(Entry entry) {
+        return EmittedEvents.mustBeWhole(entry.events()) && !EmittedEvents.isInner(entry.events(), this);
     }
 
     /** Returns false if the state may still hold a change of the failed step. */

@@ -109,7 +109,7 @@ class ModifiedStateInClustersTest {
     }
 
     @Test
-    void tooManyEventsLeaveTheSameStateOnAllMembersAlsoInAReplay() {
+    void tooManyEventsLeaveNoModificationOnAnyMember() {
         var machines = new AtomicInteger();
         try (var cluster = production(() -> machine(machines.getAndIncrement() == 3 ? LARGE : SMALL))) {
             repeat(cluster.leader(), "copy", 500);
@@ -118,7 +118,7 @@ class ModifiedStateInClustersTest {
 
             cluster.restart(cluster.node(3));
 
-            assertCount(501, cluster);
+            assertCount(500, cluster);
         }
     }
 

@@ -101,9 +101,7 @@ class ModifiedStateTest {
 
                 var thrown = assertThrows(IllegalArgumentException.class, () -> machine.apply(entry));
 
-                boolean needsReplay =
-                        !EmittedEvents.LimitException.causing(thrown).isUndoneBy(machine);
-                assertEquals(command.endsWith("cut"), needsReplay, command);
+                assertFalse(EmittedEvents.LimitException.causing(thrown).isUndoneBy(machine), "a replay must undo " + command);
                 assertEquals(2, machine.state()[0], command);
             }
         }

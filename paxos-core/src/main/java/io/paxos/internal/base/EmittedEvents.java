@@ -54,6 +54,10 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
             return isOfText;
         }
 
+        public boolean isOfSize() {
+            return endIfUndone == EventOverflow.UNDONE;
+        }
+
         /**
          * Returns the refusal that is or has caused the exception, or null. A suppressed exception is a second failure,
          * which may differ between replicas, so the result is null then too.
@@ -82,7 +86,7 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
             if (isUndoneBy(machine)) {
                 return endIfUndone;
             }
-            return endIfUndone == EventOverflow.UNDONE || isOfText ? EventOverflow.INCOMPLETE : null;
+            return isOfSize() || isOfText ? EventOverflow.INCOMPLETE : null;
         }
     }
 

@@ -56,11 +56,15 @@ public final class IgnoredFields {
             return decoder.apply(bytes);
         }
         T value = decoder.apply(bytes.clone());
-        Optional<JsonSurplus> surplus;
+        byte[] encodedAgain;
         try {
-            surplus = JsonSurplus.of(bytes, encoder.apply(value));
+            encodedAgain = encoder.apply(value);
         } catch (IllegalArgumentException | StackOverflowError decodesOnly) {
             return value;
+        }
+        Optional<JsonSurplus> surplus = JsonSurplus.of(bytes, encodedAgain);
+        if (surplus.isPresent() && !surplus.get().fields().isEmpty()) {
+            requireNoRepetition(bytes, encodedAgain);
         }
         var search = new IgnoredFields(bytes, value, decoder);
         for (Field suspect : surplus.map(JsonSurplus::fields).orElse(List.of())) {
@@ -69,6 +73,14 @@ public final class IgnoredFields {
             }
         }
         return value;
+    }
+
+    /** A decoder keeps one value of a repeated field, unless it writes the repetition again. */
+    private static void requireNoRepetition(byte[] bytes, byte[] encodedAgain) {
+        Optional<Field> repeated = JsonOutline.findRepeated(bytes);
+        if (repeated.isPresent() && JsonOutline.findRepeated(encodedAgain).isEmpty()) {
+            throw new IgnoredFieldException(FieldPath.subject(repeated.get().path()) + " occurs twice");
+        }
     }
 
     static IgnoredFieldException refusalOf(Collection<String> paths) {

@@ -3,6 +3,7 @@ package io.paxos.internal.model;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** Why a group has declined a command. The command has no effect, and its session continues. */
 public enum Decline {
@@ -12,6 +13,12 @@ public enum Decline {
 
     /** The command or its {@link Command#predecessor} must wait. Its sender repeats it with a new sequence number. */
     DEFERRED(5, LOCKED.description);
+
+    /**
+     * Begins the reason of a skip for oversized events or an oversized message. It is part of the format. Any other
+     * reason begins with the name of an exception's class.
+     */
+    public static final String SIZE_MARK = "at a size limit: ";
 
     private final byte code;
     private final String description;
@@ -45,6 +52,12 @@ public enum Decline {
             }
         }
         return LOCKED;
+    }
+
+    /** Returns whether the encoded cause is a skip with the {@link #SIZE_MARK}. */
+    public static boolean isOfSize(byte[] bytes) {
+        byte[] mark = SKIPPED.encode(SIZE_MARK);
+        return Arrays.equals(bytes, 0, Math.min(bytes.length, mark.length), mark, 0, mark.length);
     }
 
     /** Returns the explanation of an encoded cause. */

@@ -2,6 +2,7 @@
 package io.paxos.internal.json;
 
 import static io.paxos.internal.json.JsonSamples.json;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -50,6 +51,16 @@ final class IgnoredFieldsTest {
             Map<Integer, String> byNumber) {}
 
     private final AtomicInteger decodings = new AtomicInteger();
+
+    @Test
+    void aRepeatedFieldIsRefusedUnlessTheCodecKeepsIt() {
+        String text = "{'cents':1,'cents':1000}";
+
+        String refusal = assertThrows(IgnoredFieldException.class, () -> decode(text)).getMessage();
+
+        assertTrue(refusal.endsWith("cents occurs twice"), refusal);
+        assertArrayEquals(json(text), IgnoredFields.decodeWhole(json(text), byte[]::clone, byte[]::clone));
+    }
 
     private Order decode(String text) {
         return IgnoredFields.decodeWhole(

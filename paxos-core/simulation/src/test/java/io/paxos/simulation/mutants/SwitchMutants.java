@@ -41,6 +41,9 @@ final class SwitchMutants {
                 Mutant.of("half-stays-after-switch", "C1", "a limit leaves half of a command after the switch")
                         .in("CurrentSlot", "emitted.requireWhole();", "")
                         .caughtBy(LOG + "theSwitchHoldsForTheCommandsOfItsOwnSlot", SCRIPTED),
+                Mutant.of("limit-keeps-modification", "C1", "a step's modification outlasts its oversized events")
+                        .in("ValueMachine", "if (!leavesUndoToReplay(entry)) {", "if (entry != null) {")
+                        .caughtBy("ModifiedStateTest#aLimitAfterTheSwitchEndsAlikeWithAndWithoutACopy", SCRIPTED),
                 Mutant.of("limit-needs-no-replay", "C1", "a replica continues with the changes before a limit")
                         .in("OpenFailure", "this == UNDONE || !wasCalled()", "this != THROWN")
                         .caughtBy(LOG + "aCommandThatHasLeftChangesIsNeverResumed", SCRIPTED),

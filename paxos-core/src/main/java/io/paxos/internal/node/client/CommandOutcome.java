@@ -20,6 +20,9 @@ public sealed interface CommandOutcome {
             return new Move(GroupRange.decode(result.result()), true).toRefusal();
         }
         if (result.status() == SessionResult.Status.DECLINED) {
+            if (Decline.isOfSize(result.result())) {
+                return new ResultGone(result.position(), new EarlyEnd(true, Decline.describe(result.result())));
+            }
             boolean isSkipped = Decline.decode(result.result()) == Decline.SKIPPED;
             return new Refused(isSkipped ? Reason.INVALID : Reason.OVERLOADED, Decline.describe(result.result()));
         }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.failure;
 
+import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.LossyValueException;
 import io.paxos.internal.message.Skip;
+import io.paxos.internal.model.Decline;
 import io.paxos.model.Position;
 import java.util.List;
 import java.util.Objects;
@@ -50,7 +52,9 @@ public record FailedCall(Skip skip, Kind kind, List<byte[]> commands, String exc
     /** Describes the call that the position and the {@link Skip#check} name. */
     public static FailedCall of(Position position, int check, Kind kind, List<byte[]> commands, Throwable thrown) {
         // The sender needs the name of a refused field, which a wrapping exception may omit.
-        String text = Objects.requireNonNullElse(lossIn(thrown), thrown).toString();
+        String text = thrown instanceof EmittedEvents.LimitException limit && limit.isOfSize()
+                ? Decline.SIZE_MARK + limit.getMessage()
+                : Objects.requireNonNullElse(lossIn(thrown), thrown).toString();
         // The text can quote the command, and reaches logs and terminals. A cut can also split a surrogate pair.
         String reason = text.substring(0, Math.min(text.length(), Skip.REASON_CHARS_MAX))
                 .replaceAll("[\\p{Cc}\\p{Cs}]", " ");

@@ -70,13 +70,13 @@ class RemoteOversizedEventsTest {
     }
 
     @Test
-    void aClientLearnsTheCauseWithAndWithoutAReplay() throws Exception {
+    void aClientLearnsTheCauseAlsoBehindAWrapper() throws Exception {
         var refused = assertInstanceOf(Outcome.Refused.class, oversizedOutcome(RemoteOversizedEventsTest::newMachine));
         var skipped = assertInstanceOf(Outcome.Refused.class, oversizedOutcome(() -> newWrapper()));
 
         assertEquals(Outcome.Reason.TOO_LARGE, refused.reason());
-        assertTrue(refused.detail().contains("its events exceed 4194304 bytes"), refused.detail());
-        assertEquals(Outcome.Reason.INVALID, skipped.reason());
+        assertTrue(refused.detail().contains("4194304"), refused.detail());
+        assertEquals(Outcome.Reason.TOO_LARGE, skipped.reason());
         assertTrue(skipped.detail().contains("above the limit of 4194304"), skipped.detail());
     }
 }
