@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.PaxosNode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.HostBuilder;
@@ -8,7 +9,6 @@ import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
-import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.Entry;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
@@ -125,9 +125,17 @@ final class CounterHost {
                 host.runningGroups().stream()
                         .filter(replica -> replica.number() <= Integer.parseInt(words[1]))
                         .mapToLong(replica ->
-                                RunningServers.of(replica.node()).counts().elections())
+                                electionsOf(replica.node()))
                         .sum();
             default -> throw new IllegalArgumentException("unknown request " + words[0]);
         };
+    }
+
+    private static long electionsOf(PaxosNode replica) {
+        return replica.metrics().all().stream()
+                .filter(metric -> metric.name().equals("paxos.elections"))
+                .mapToLong(metric -> (long) metric.value())
+                .findAny()
+                .orElseThrow();
     }
 }

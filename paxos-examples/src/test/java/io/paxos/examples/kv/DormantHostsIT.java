@@ -103,7 +103,7 @@ class DormantHostsIT {
     /** Each version opens the table of the other, and wakes its replicas. */
     @Test
     void replicasFallDormantAndWakeDuringAnUpgradeAndItsRollback() throws Exception {
-        String released = releasedClassPath();
+        String released = ReleasedServer.classPathOf(CounterHost.class);
         try (CounterHosts hosts = new CounterHosts(home, home)) {
             hosts.startStopped(released, DORMANT_AFTER_MILLIS);
             writeOnce(hosts, IntStream.rangeClosed(1, GROUPS));
@@ -116,16 +116,6 @@ class DormantHostsIT {
             }
             assertCounters(hosts);
         }
-    }
-
-    /** Returns the class path on which {@link CounterHost} runs with the library of the release. */
-    private static String releasedClassPath() throws IOException, URISyntaxException {
-        Path testClasses = Path.of(CounterHost.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
-        return ReleasedServer.classPath() + File.pathSeparator + testClasses;
     }
 
     /** A connected client would keep the replicas running. */

@@ -69,7 +69,24 @@ final class ReleasedServer {
 
     /** Returns a copy of a class of these tests that uses the release's library. */
     static Class<?> link(Class<?> program) throws IOException, ClassNotFoundException {
-        return loader().loadClass(program.getName());
+        return new ReleaseLoader(jar(), compile(program, classPath())).loadClass(program.getName());
+    }
+
+    /** Returns the class path on which a program of these tests runs with the release's library. */
+    static String classPathOf(Class<?> program) throws IOException {
+        return classPath() + File.pathSeparator + compile(program, classPath());
+    }
+
+    /**
+     * Compiles a program of these tests again, and returns the directory of its classes. The classes of this build do
+     * not link with the release, in which types such as {@code PaxosNode} are no interfaces.
+     */
+    static Path compile(Class<?> program, String classPath) throws IOException {
+        Path sources = Path.of("src", "test", "java");
+        Path classes = Files.createTempDirectory(jar().getParent(), program.getSimpleName());
+        Tools.runJdkTool("javac", "-proc:none", "-parameters", "-encoding", "UTF-8", "-d", classes.toString(), "-cp", classPath,
+                "-sourcepath", sources.toString(), sources.resolve(program.getName().replace('.', '/') + ".java").toString());
+        return classes;
     }
 
     private static synchronized ClassLoader loader() throws IOException {
@@ -79,16 +96,14 @@ final class ReleasedServer {
         return sharedLoader;
     }
 
-    /** Takes the project's classes only from the release and these tests, and the libraries from this JVM. */
+    /** Takes the project's classes only from the given entries, and the libraries from this JVM. */
     private static final class ReleaseLoader extends URLClassLoader {
 
-        ReleaseLoader(Path jar) throws IOException {
-            super(
-                    new URL[] {
-                        jar.toUri().toURL(),
-                        Path.of("target", "test-classes").toUri().toURL()
-                    },
-                    ReleasedServer.class.getClassLoader());
+        ReleaseLoader(Path... entries) throws IOException {
+            super(new URL[0], ReleasedServer.class.getClassLoader());
+            for (Path entry : entries) {
+                addURL(entry.toUri().toURL());
+            }
         }
 
         @Override

@@ -77,8 +77,7 @@ class TablesUpgradeIT {
                 File.pathSeparator,
                 ReleasedServer.classPath(),
                 classes.toString(),
-                Tools.libraries("jackson"),
-                Path.of("target", "test-classes").toString());
+                Tools.libraries("jackson"));
         String jackson2 = Stream.of("databind", "core")
                 .map(part -> File.pathSeparator + Path.of("target", "oldest", "jackson-" + part + "-2.15.0.jar"))
                 .collect(Collectors.joining());
@@ -95,7 +94,7 @@ class TablesUpgradeIT {
                 "-sourcepath",
                 sources.toString(),
                 sources.resolve("io/paxos/tables/TableMachine.java").toString());
-        return classPath;
+        return classPath + File.pathSeparator + ReleasedServer.compile(ParcelService.class, classPath + jackson2);
     }
 
     private void assertEachMemberUpdates(String secret) throws IOException {

@@ -57,14 +57,10 @@ class UndoneCommandUpgradeIT {
                 .forEach(process -> process.destroyForcibly().onExit().join());
     }
 
-    private static String releasedClassPath() throws IOException {
-        return ReleasedServer.classPath() + File.pathSeparator + Path.of("target", "test-classes");
-    }
-
     /** n3 never gets this build, so that the rollback stays possible. */
     @Test
     void eachExceptionCostsOneRequestAndStaysWithoutEffect() throws Exception {
-        String released = releasedClassPath();
+        String released = ReleasedServer.classPathOf(SharesService.class);
         start(0, CURRENT, "");
         start(1, CURRENT, "");
         start(2, released, "");
@@ -93,7 +89,7 @@ class UndoneCommandUpgradeIT {
 
     @Test
     void halfOfACommandStaysUntilTheLastMemberIsUpgraded() throws Exception {
-        String released = releasedClassPath();
+        String released = ReleasedServer.classPathOf(SharesService.class);
         for (int i = 0; i < 3; i++) {
             start(i, released, TWO_STEPS);
         }
