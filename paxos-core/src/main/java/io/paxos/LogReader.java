@@ -2,7 +2,6 @@
 package io.paxos;
 
 import io.paxos.internal.base.jvm.Futures;
-import io.paxos.internal.facade.node.LogSubscription;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
@@ -86,26 +85,6 @@ public interface LogReader {
 
     /** Like {@link #read}, but waits for the page. */
     LogPage readAndWait(Position from, Duration wait) throws InterruptedException;
-
-    /**
-     * Returns a publisher of all entries from a position inclusive. Each subscriber starts at that position, and holds
-     * at most one page. The next page is read only when the subscriber has demand.
-     *
-     * <p>The publisher never completes. It retries a failure if {@link #canRetry} allows it. Other failures reach
-     * {@code onError}. Signals run like callbacks of a future, or inside {@code request}.
-     *
-     * <p>It stays with this log, so it misses the keys that a split takes away. {@code LogConsumer.ofGroups} follows
-     * them.
-     *
-     * <p>A node or client serves any number of subscribers in turns. When it ends, each gets {@code onError}, even
-     * without demand.
-     */
-    default Flow.Publisher<Entry> follow(Position from) {
-        Objects.requireNonNull(from, "from");
-        return subscriber -> new LogSubscription(
-                        next -> read(next, LogSubscription.WAIT), LogReader::canRetry, from, subscriber, ended -> {})
-                .start();
-    }
 
     /** Returns the first readable position. The next snapshot can trim it, unless a {@link #hold} covers it. */
     CompletableFuture<Position> first();

@@ -24,7 +24,6 @@ import java.util.concurrent.Flow;
  * @param <C> commands
  */
 public final class TypedLogReader<C> {
-
     private final Codecs<C, ?, ?, ?> codecs;
     private final LogReader reader;
 
@@ -54,12 +53,6 @@ public final class TypedLogReader<C> {
     /** See {@link LogReader#readAndWait}. */
     public TypedLogPage<C> readAndWait(Position from, Duration wait) throws InterruptedException {
         return decodePage(reader.readAndWait(from, wait));
-    }
-
-    /** See {@link LogReader#follow}. An entry that cannot be decoded ends the subscription with {@code onError}. */
-    public Flow.Publisher<TypedEntry<C>> follow(Position from) {
-        Flow.Publisher<Entry> entries = reader.follow(from);
-        return subscriber -> entries.subscribe(new DecodingSubscriber<C>(subscriber, codecs::decode));
     }
 
     /** See {@link LogReader#first}. */

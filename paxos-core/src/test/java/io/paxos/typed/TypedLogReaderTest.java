@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Outcome;
-import io.paxos.RecordingSubscriber;
 import io.paxos.StateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
@@ -23,10 +22,8 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class TypedLogReaderTest {
-
     private final TestCluster<StateMachine> cluster = TestCluster.of(1, () -> Entry::command);
     private final TypedLogReader<Long> reader = Sums.CODECS.on(cluster.leader()).reader();
-    private final RecordingSubscriber<TypedEntry<Long>> subscriber = new RecordingSubscriber<>(TypedEntry::command);
 
     @AfterEach
     void stopCluster() {
@@ -89,54 +86,10 @@ class TypedLogReaderTest {
     }
 
     @Test
-    void followDeliversOldAndNewCommandsOnDemand() {
-        append(1);
-        append(2);
-        reader.follow(Position.FIRST).subscribe(subscriber);
-        subscriber.subscription().request(1);
-        assertEquals(List.of(1L), awaitSignals(1));
-
-        subscriber.subscription().request(2);
-        append(3);
-        assertEquals(List.of(1L, 2L, 3L), awaitSignals(3));
-    }
-
-    @Test
-    void followEndsAtAnUndecodableEntry() {
-        append(1);
-        Position undecodable = append(new byte[3]);
-        append(3);
-        reader.follow(Position.FIRST).subscribe(subscriber);
-        subscriber.subscription().request(Long.MAX_VALUE);
-
-        List<Object> signals = awaitSignals(2);
-        assertEquals(
-                undecodable,
-                assertInstanceOf(UndecodableEntryException.class, signals.get(1))
-                        .position());
-        subscriber.subscription().request(1);
-        assertEquals(List.of(1L, signals.get(1)), subscriber.signals());
-    }
-
-    @Test
-    void followPassesFailuresOfThePublisherToTheSubscriber() {
-        reader.follow(Position.FIRST).subscribe(subscriber);
-        subscriber.subscription().request(0);
-        assertInstanceOf(IllegalArgumentException.class, awaitSignals(1).get(0));
-        assertThrows(
-                NullPointerException.class, () -> reader.follow(Position.FIRST).subscribe(null));
-    }
-
-    @Test
     void holdsReachTheNode() {
         reader.hold("billing", append(1)).join();
         reader.release("billing").join();
         assertThrows(IllegalArgumentException.class, () -> reader.hold("no spaces", Position.FIRST));
-    }
-
-    private List<Object> awaitSignals(int count) {
-        eventually(count + " signals", () -> subscriber.signals().size() >= count);
-        return subscriber.signals();
     }
 
     private Position append(long number) {

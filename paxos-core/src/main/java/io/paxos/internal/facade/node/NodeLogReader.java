@@ -2,7 +2,6 @@
 package io.paxos.internal.facade.node;
 
 import io.paxos.HoldResult;
-import io.paxos.LogFollowers;
 import io.paxos.LogOrigin;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
@@ -60,9 +59,7 @@ public final class NodeLogReader implements LogReader {
     private final RunningNode node;
     private final NodeRuntime runtime;
     private final Semaphore capacity = new Semaphore(READS_MAX);
-    private final LogFollowers followers;
     private final boolean completesInline;
-    private final AtomicBoolean observesStop = new AtomicBoolean();
     private final AtomicBoolean hasWarnedOfEvents = new AtomicBoolean();
     private final Map<String, BooleanSupplier> consumers = new ConcurrentSkipListMap<>();
     private final ReplicaReader reader = new ReplicaReader(new RunningReplica());
@@ -75,7 +72,6 @@ public final class NodeLogReader implements LogReader {
         this.runtime = node.runtime();
         this.completesInline =
                 CallbackDispatcher.INLINE.equals(node.configuration().completionExecutor());
-        this.followers = new LogFollowers((from, wait) -> startRead(from, wait, false), runtime::runCallback);
         runtime.tasks().include(MonitoredTask.CONSUMER, this::stoppedConsumers);
     }
 
@@ -99,33 +95,12 @@ public final class NodeLogReader implements LogReader {
             return CompletableFuture.failedFuture(new OverloadedException(
                     node.configuration().node() + " has " + READS_MAX + " open reads of its log; try again later"));
         }
-        return startRead(from, wait, true);
-    }
-
-    /** @param hasPermit false for a read of the subscribers, which have their own limit */
-    private CompletableFuture<LogPage> startRead(Position from, Duration wait, boolean hasPermit) {
-        AtomicBoolean keepsPermit = new AtomicBoolean(hasPermit);
+        AtomicBoolean keepsPermit = new AtomicBoolean(true);
         return reader.read(from, wait, CallValues::pageOf, () -> {
             if (keepsPermit.getAndSet(false)) {
                 capacity.release();
             }
         });
-    }
-
-    @Override
-    public Flow.Publisher<Entry> follow(Position from) {
-        if (!observesStop.getAndSet(true)) {
-            runtime.observeStatus(new StatusObserver() {
-                @Override
-                public void onStatus(DriverStatus status) {}
-
-                @Override
-                public void onStop() {
-                    followers.end(OutcomeMapper.stopExceptionOf(Objects.requireNonNull(runtime.stopOutcome())));
-                }
-            });
-        }
-        return followers.follow(from);
     }
 
     @Override

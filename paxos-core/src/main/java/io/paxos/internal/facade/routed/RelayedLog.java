@@ -190,7 +190,7 @@ public final class RelayedLog extends RoutedLog {
     public synchronized LogReader reader() {
         if (reader == null || reader.isOfEarlierLog()) {
             if (reader != null) {
-                reader.endSubscriptions(reader.otherLogException());
+                reader.forgetHolds();
             }
             reader = new RelayedReader(this);
         }
@@ -199,7 +199,7 @@ public final class RelayedLog extends RoutedLog {
 
     synchronized void onHostEnded() {
         if (reader != null) {
-            reader.endSubscriptions(relay.stopException());
+            reader.forgetHolds();
         }
     }
 

@@ -2,7 +2,6 @@
 package io.paxos.internal.facade.routed;
 
 import io.paxos.HoldResult;
-import io.paxos.LogFollowers;
 import io.paxos.LogOrigin;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
@@ -37,11 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Binds a {@link ReaderSession} to a log, and gives it futures, a clock and a lock. Thread-safe. */
 final class RelayedReader implements LogReader {
-
     private static final Executor CALLER = Runnable::run;
 
     private final RelayedLog log;
-    private final LogFollowers followers;
     private final AtomicReference<FoundingId> founding = new AtomicReference<>(FoundingId.NONE);
 
     // Guarded by the session. Calls begin under its lock, so each replica gets the changes of a hold in order.
@@ -52,7 +49,6 @@ final class RelayedReader implements LogReader {
 
     RelayedReader(RelayedLog log) {
         this.log = log;
-        this.followers = new LogFollowers(this::read, log.relay::runCallback);
     }
 
     /** Returns the group's present log, or {@link FoundingId#NONE} while it has none. */
@@ -72,12 +68,11 @@ final class RelayedReader implements LogReader {
         return !current.isNone() && !boundLog().isNone() && !current.equals(boundLog());
     }
 
-    PaxosException otherLogException() {
+    private PaxosException otherLogException() {
         return new OtherLogException(boundLog(), currentLog());
     }
 
-    void endSubscriptions(PaxosException reason) {
-        followers.end(reason);
+    void forgetHolds() {
         run(session::forgetHolds, log.relay::runCallback);
     }
 
@@ -191,11 +186,6 @@ final class RelayedReader implements LogReader {
     public LogPage readAndWait(Position from, Duration wait) throws InterruptedException {
         CallbackDispatcher.beforeBlocking();
         return PageReads.await(read(from, wait));
-    }
-
-    @Override
-    public Flow.Publisher<Entry> follow(Position from) {
-        return followers.follow(from);
     }
 
     @Override

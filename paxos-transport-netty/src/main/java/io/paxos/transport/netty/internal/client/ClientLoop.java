@@ -217,11 +217,6 @@ public final class ClientLoop {
         return closed;
     }
 
-    /** Runs a quick action after the client has ended. It may call {@link #runCallback}. */
-    void runAtEnd(Runnable action) {
-        var unused = closed.thenRun(action);
-    }
-
     /** Runs code of the application on its executor. Until the client has ended, only the event loop may call this. */
     void runCallback(Runnable callback) {
         completer.add(callback);

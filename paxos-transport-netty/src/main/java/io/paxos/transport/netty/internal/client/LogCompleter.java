@@ -38,7 +38,7 @@ record LogCompleter(InFlightLimiter limiter, FutureCompleter completer, Supplier
         completer.add(() -> call.future().completeExceptionally(failure));
     }
 
-    /** Returns a {@link io.paxos.NodeClosedException}, which also ends a subscription. */
+    /** Returns a {@link io.paxos.NodeClosedException}. */
     static PaxosException closedFailure() {
         return exceptionOf(Outcome.Reason.CLOSED, "the client is closed");
     }

@@ -2,7 +2,6 @@
 package io.paxos.transport.netty.internal.client;
 
 import io.paxos.HoldResult;
-import io.paxos.LogFollowers;
 import io.paxos.LogOrigin;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
@@ -22,13 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link LogReader} of a client. It checks each call, and passes it to {@link RemoteLog}. Thread-safe. */
 public final class RemoteLogReader implements LogReader {
-
     private final ClientLoop loop;
     private final CallTarget target;
     private final ReaderBinding binding = new ReaderBinding();
 
-    /** Null before the first {@link #follow}. Guarded by this object's monitor. */
-    private @Nullable LogFollowers followers;
 
     public RemoteLogReader(ClientLoop loop, CallTarget target) {
         this.loop = loop;
@@ -63,28 +59,6 @@ public final class RemoteLogReader implements LogReader {
         long untilMillis = loop.settings.nowMillis() + wait.toMillis();
         long deadlineMillis = untilMillis + loop.settings.timeoutMillis();
         return new LogCall.Read(binding, from, untilMillis, deadlineMillis, new CompletableFuture<>());
-    }
-
-    @Override
-    public synchronized Flow.Publisher<Entry> follow(Position from) {
-        if (followers == null) {
-            LogFollowers created = new LogFollowers(this::readForFollowers, loop::runCallback);
-            followers = created;
-            loop.runAtEnd(() -> created.end(LogCompleter.closedFailure()));
-        }
-        return followers.follow(from);
-    }
-
-    /** The subscribers have their own limit, so other reads cannot starve them. */
-    private CompletableFuture<LogPage> readForFollowers(Position from, Duration wait) {
-        if (loop.isSaturated()) {
-            return CompletableFuture.failedFuture(loop.tooManyReads());
-        }
-        LogCall.Read call = newRead(from, wait);
-        InFlightLimiter limiter = loop.limiter(target);
-        limiter.forceRead();
-        loop.submit(target, limiter, call);
-        return call.future();
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.client;
 
+import io.paxos.internal.base.jvm.Futures;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -204,48 +205,6 @@ class RemoteLogTest {
     }
 
     @Test
-    void subscriberGetsEachEntryOnceWhileNodesRestart() throws Exception {
-        start(true, true, true);
-        PaxosClient client = connect(builder -> builder.frameBytesMax(4_096));
-        BlockingQueue<Object> signals = new LinkedBlockingQueue<>();
-        client.reader().follow(Position.FIRST).subscribe(new QueueSubscriber(signals));
-        for (int number = 1; number <= 3; number++) {
-            write(200, 1_000);
-            endpoints.get(number).close();
-            cluster.restart(cluster.node(number)).awaitReady(TIMEOUT);
-            serve(number, true);
-        }
-        for (int expected = 0; expected < written; expected++) {
-            assertEquals(expected, signals.take());
-        }
-        client.close();
-        assertInstanceOf(NodeClosedException.class, signals.take());
-    }
-
-    /** Queues the number of each command, and the failure. */
-    private record QueueSubscriber(BlockingQueue<Object> signals) implements Flow.Subscriber<Entry> {
-        @Override
-        public void onSubscribe(Flow.Subscription subscription) {
-            subscription.request(Long.MAX_VALUE);
-        }
-
-        @Override
-        public void onNext(Entry entry) {
-            signals.add(ByteBuffer.wrap(entry.command()).getInt());
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            signals.add(failure);
-        }
-
-        @Override
-        public void onComplete() {
-            signals.add("complete");
-        }
-    }
-
-    @Test
     void silentNodeDelaysOnlyOneHold() throws Exception {
         start(true, true, true);
         LogReader reader =
@@ -337,6 +296,41 @@ class RemoteLogTest {
         serve(2, true);
     }
 
+    /** Reads until a failure allows no retry. */
+    private static Throwable lastingFailureOf(LogReader reader, Position from) {
+        while (true) {
+            Throwable failure = reader.read(from, Duration.ofMillis(100)).handle((page, thrown) -> thrown).join();
+            if (failure != null && !LogReader.canRetry(failure)) {
+                return Futures.causeOf(failure);
+            }
+        }
+    }
+
+    @Test
+    void readerGetsEachEntryOnceWhileNodesRestart() throws Exception {
+        start(true, true, true);
+        LogReader reader = connect(builder -> builder.frameBytesMax(4_096)).reader();
+        Position next = Position.FIRST;
+        int expected = 0;
+        for (int number = 1; number <= 3; number++) {
+            write(200, 1_000);
+            endpoints.get(number).close();
+            cluster.restart(cluster.node(number)).awaitReady(TIMEOUT);
+            serve(number, true);
+            while (expected < written) {
+                try {
+                    LogPage page = reader.readAndWait(next, Duration.ofSeconds(1));
+                    for (Entry entry : page.entries()) {
+                        assertEquals(expected++, ByteBuffer.wrap(entry.command()).getInt());
+                    }
+                    next = page.next();
+                } catch (PaxosException failed) {
+                    assertTrue(LogReader.canRetry(failed), failed::toString);
+                }
+            }
+        }
+    }
+
     @Test
     void readerAndItsHoldsDoNotFollowTheClientToAnotherCluster() throws Exception {
         start(true, true, true);
@@ -344,8 +338,6 @@ class RemoteLogTest {
         LogReader reader = reader();
         FoundingId id = reader.logId().join();
         reader.hold("billing", Position.FIRST).join();
-        BlockingQueue<Object> signals = new LinkedBlockingQueue<>();
-        reader.follow(end).subscribe(new QueueSubscriber(signals));
         endpoints.values().forEach(NettyClientEndpoint::close);
 
         try (var other = TestCluster.<StateMachine>builder(Stateless::new).build()) {
@@ -361,9 +353,7 @@ class RemoteLogTest {
                             .logReads(true)
                             .start());
             String expected = new OtherLogException(id, node.reader().logId().join()).getMessage();
-            assertEquals(
-                    expected,
-                    assertInstanceOf(OtherLogException.class, signals.take()).getMessage());
+            assertEquals(expected, assertInstanceOf(OtherLogException.class, lastingFailureOf(reader, end)).getMessage());
             for (CompletableFuture<?> call : List.of(
                     reader.first(),
                     reader.end(),
@@ -381,44 +371,6 @@ class RemoteLogTest {
             other.await(
                     "only the marker",
                     () -> DetailedStatus.of(node.status()).holds().equals(List.of("marker")));
-        }
-    }
-
-    @Test
-    void moreSubscribersThanReadsAreServedAndEndWithTheClient() throws Exception {
-        start(true, true, true);
-        Position end = write(0, 4);
-        PaxosClient client = connect(builder -> builder.inFlightReadsMax(4));
-        BlockingQueue<Object> signals = new LinkedBlockingQueue<>();
-        for (int i = 0; i < 100; i++) {
-            client.reader().follow(end).subscribe(new Flow.Subscriber<Entry>() {
-                @Override
-                public void onSubscribe(Flow.Subscription subscription) {
-                    subscription.request(2);
-                }
-
-                @Override
-                public void onNext(Entry entry) {
-                    signals.add(entry);
-                }
-
-                @Override
-                public void onError(Throwable failure) {
-                    signals.add(failure);
-                }
-
-                @Override
-                public void onComplete() {}
-            });
-        }
-        write(2, 4);
-        for (int i = 0; i < 200; i++) {
-            assertInstanceOf(Entry.class, signals.take());
-        }
-
-        client.close();
-        for (int i = 0; i < 100; i++) {
-            assertInstanceOf(NodeClosedException.class, signals.take());
         }
     }
 
