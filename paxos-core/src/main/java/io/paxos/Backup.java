@@ -28,7 +28,6 @@ import java.util.List;
  */
 public final class Backup {
     private static final BackupListener LOGGING = new BackupListener() {};
-    private static final BackupOption[] NO_OPTIONS = {};
 
     private Backup() {}
 
@@ -43,35 +42,17 @@ public final class Backup {
      *     newer backup, or holds a backup of another cluster. The target then stays as it was. A backup from
      *     before the restore of a group is renamed to {@code FILE.SLOT.kept}
      */
-    public static BackupInfo copy(Path nodeDirectory, Path target) throws IOException {
-        return copy(nodeDirectory, target, LOGGING);
-    }
-
-    /** Like {@link #copy(Path, Path)}, and reports to the listener. */
-    public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener) throws IOException {
-        return copy(nodeDirectory, target, listener, NO_OPTIONS);
-    }
-
-    /** Like {@link #copy(Path, Path, BackupListener)}, with options. */
-    public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener, BackupOption... options)
-            throws IOException {
-        return DirectoryBackups.copy(nodeDirectory, target, listener, WallClock.epochMicros(), options);
+    public static BackupInfo copy(Path nodeDirectory, Path target, BackupOption... options) throws IOException {
+        return DirectoryBackups.copy(nodeDirectory, target, LOGGING, options);
     }
 
     /**
-     * Like {@link #copy(Path, Path, BackupListener)}, but writes to a stream, which is flushed and stays open. Reads
+     * Like {@link #copy(Path, Path, BackupOption...)}, but writes to a stream, which is flushed and stays open. Reads
      * the snapshot twice, because it must be verified before the first byte is written. More than 4 MiB of log need a
      * file in {@code java.io.tmpdir}.
      */
-    public static BackupInfo copy(Path nodeDirectory, OutputStream target, BackupListener listener) throws IOException {
-        return copy(nodeDirectory, target, listener, NO_OPTIONS);
-    }
-
-    /** Like {@link #copy(Path, OutputStream, BackupListener)}, with options. */
-    public static BackupInfo copy(
-            Path nodeDirectory, OutputStream target, BackupListener listener, BackupOption... options)
-            throws IOException {
-        return DirectoryBackups.copy(nodeDirectory, target, listener, options);
+    public static BackupInfo copy(Path nodeDirectory, OutputStream target, BackupOption... options) throws IOException {
+        return DirectoryBackups.copy(nodeDirectory, target, LOGGING, options);
     }
 
     /**
@@ -80,34 +61,7 @@ public final class Backup {
      * @throws IOException if the file is unreadable, is no backup, is damaged or has a newer format
      */
     public static BackupInfo verify(Path backup) throws IOException {
-        return verify(backup, LOGGING);
-    }
-
-    /** Like {@link #verify(Path)}, and reports to the listener. */
-    public static BackupInfo verify(Path backup, BackupListener listener) throws IOException {
-        return inspect(backup, listener).info();
-    }
-
-    /** Like {@link #verify(Path, BackupListener)}, and also returns the backup's cluster and date. */
-    public static BackupDetails inspect(Path backup, BackupListener listener) throws IOException {
-        BackupFile.Intact intact = BackupFile.verify(backup, new ListenerObserver(listener));
-        SnapshotMeta header = intact.header();
-        return new BackupDetails(
-                new BackupInfo(header.slot(), intact.bytes()),
-                header.cluster(),
-                header.backupEpochMillis() == 0 ? null : Instant.ofEpochMilli(header.backupEpochMillis()));
-    }
-
-    /**
-     * Calls {@link #copy(Path, Path, BackupListener, BackupOption...)} for each replica of a stopped or cut-off host.
-     * The files have the names of {@link PaxosHost#backup}, which is the method for a running host.
-     *
-     * @param target a directory, whose parent must exist
-     * @throws IOException after the other groups are written, if a group has failed
-     */
-    public static BackupReport copyGroups(Path hostDirectory, Path target, BackupOption... options)
-            throws IOException, InterruptedException {
-        return new GroupBackups().copy(hostDirectory, target, options);
+        return DirectoryBackups.inspect(backup, LOGGING).info();
     }
 
     /**
@@ -144,19 +98,12 @@ public final class Backup {
      * @throws IllegalArgumentException if the old cluster has the same name
      * @throws IOException if the source is unusable or in use, or the new directory is not empty or cannot be written
      */
-    public static RestoreReport restore(Path source, Path newDirectory, ClusterId cluster, NodeId node)
+    public static RestoreReport restore(Path source, Path newDirectory, ClusterId cluster, NodeId node, RestoreOption... options)
             throws IOException {
-        return restore(source, newDirectory, cluster, node, LOGGING);
+        return restore(source, newDirectory, cluster, node, LOGGING, options);
     }
 
-    /** Like {@link #restore(Path, Path, ClusterId, NodeId)}, and reports to the listener. */
-    public static RestoreReport restore(
-            Path source, Path newDirectory, ClusterId cluster, NodeId node, BackupListener listener)
-            throws IOException {
-        return restore(source, newDirectory, cluster, node, listener, new RestoreOption[0]);
-    }
-
-    /** Like {@link #restore(Path, Path, ClusterId, NodeId, BackupListener)}, with options. */
+    /** Like {@link #restore(Path, Path, ClusterId, NodeId, RestoreOption...)}, and reports to the listener. */
     public static RestoreReport restore(
             Path source,
             Path newDirectory,

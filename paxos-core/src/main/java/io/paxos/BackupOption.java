@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-/** An option of {@link Backup#copy(java.nio.file.Path, java.nio.file.Path, BackupListener, BackupOption...)}. */
+/** An option of {@link Backup#copy}. */
 public enum BackupOption {
     /**
      * If a slot is missing or damaged, copies the slots before it and reports a warning. Use it for the survivor of a

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  *       {@link #journalBacklogBytesMax}
  * </ul>
  *
- * <p>{@link #build()} checks the values. Its exception names the setting, the value and the allowed range.
+ * <p>{@link #start()} checks the values. Its exception names the setting, the value and the allowed range.
  */
 public final class NodeBuilder {
     @Nullable
@@ -297,7 +297,7 @@ public final class NodeBuilder {
 
     /**
      * Sets whether the node formats a directory that is missing or has no journal. Default: false, so that a member
-     * with a lost or unmounted disk does not start empty by accident. See {@link PaxosNode#format}.
+     * with a lost or unmounted disk does not start empty by accident.
      *
      * <p>Turn this off after the first start. That matters most for a cluster that began with one node. After the loss
      * of its disk, that node would found a second cluster.

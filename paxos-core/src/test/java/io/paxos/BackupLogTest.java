@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import static io.paxos.Eventually.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.backup.BackupDetails;
 import io.paxos.internal.journal.InspectedJournal;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.model.ClusterId;
@@ -94,7 +96,7 @@ final class BackupLogTest {
     }
 
     private BackupInfo copy(String directory, BackupOption... options) throws IOException {
-        return Backup.copy(home.resolve(directory), home.resolve("file"), listener, options);
+        return DirectoryBackups.copy(home.resolve(directory), home.resolve("file"), listener, options);
     }
 
     private long restoredValue(String cluster) throws IOException {
@@ -126,12 +128,12 @@ final class BackupLogTest {
             node.snapshot().join();
             write(node, 9, 500_000); // more than the backup keeps in memory
             ByteArrayOutputStream stream = new ByteArrayOutputStream();
-            Backup.copy(home.resolve("old"), stream, listener);
+            DirectoryBackups.copy(home.resolve("old"), stream, listener);
             Files.write(home.resolve("file"), stream.toByteArray());
             assertEquals(original.value, restoredValue("from-both"));
         }
         assertEquals(List.of(), warnings);
-        BackupDetails details = Backup.inspect(home.resolve("file"), listener);
+        BackupDetails details = DirectoryBackups.inspect(home.resolve("file"), listener);
         assertEquals(new ClusterId("old"), details.cluster());
         assertFalse(details.writtenAt().isBefore(begin) || details.writtenAt().isAfter(Instant.now()));
     }
@@ -240,7 +242,7 @@ final class BackupLogTest {
                     }
                 }
             };
-            String refusal = assertThrows(IOException.class, () -> Backup.copy(home.resolve("old"), file, slowJob))
+            String refusal = assertThrows(IOException.class, () -> DirectoryBackups.copy(home.resolve("old"), file, slowJob))
                     .getMessage();
             assertTrue(refusal.contains("holds a newer backup"), refusal);
             assertEquals(node.status().applied(), Backup.verify(file).slot());

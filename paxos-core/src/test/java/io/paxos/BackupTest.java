@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.RecordingMachine.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -200,7 +201,7 @@ final class BackupTest {
         try (PaxosNode node = start("old", new HashingMachine())) {
             long slot = writeAndSnapshot(node);
             Path snapshot = home.resolve("old").resolve(SnapshotSource.fileOf(slot));
-            Backup.copy(home.resolve("old"), home.resolve("file"), new BackupListener() {
+            DirectoryBackups.copy(home.resolve("old"), home.resolve("file"), new BackupListener() {
                 @Override
                 public void progress(long bytesRead, long bytesTotal) {
                     if (bytesRead < bytesTotal / 2) {
@@ -227,7 +228,7 @@ final class BackupTest {
         Files.write(old.resolve(SnapshotSource.fileOf(newer)), new byte[1], StandardOpenOption.APPEND);
         List<String> warnings = new ArrayList<>();
         ByteArrayOutputStream stream = new ByteArrayOutputStream();
-        Backup.copy(old, stream, new BackupListener() {
+        DirectoryBackups.copy(old, stream, new BackupListener() {
             @Override
             public void warning(String text) {
                 warnings.add(text);

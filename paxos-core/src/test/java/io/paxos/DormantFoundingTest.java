@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.backup.GroupBackups;
 import static io.paxos.DormantRestartsTest.start;
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
@@ -155,7 +156,7 @@ class DormantFoundingTest {
         start(oneHost()).close();
 
         IOException refusal =
-                assertThrows(IOException.class, () -> Backup.copyGroups(home.resolve("n1"), home.resolve("stopped")));
+                assertThrows(IOException.class, () -> new GroupBackups().copy(home.resolve("n1"), home.resolve("stopped")));
         assertTrue(refusal.getMessage().contains("only the running host can back it up"), refusal.getMessage());
         try (PaxosHost<?> host = start(oneHost())) {
             assertEquals(

@@ -185,7 +185,7 @@ class FailedCommandTest {
         var directory = new FileStorage(temporary);
         new FailureFile(null, List.of(skip)).writeTo(directory);
 
-        NodeStarter.format(temporary, new ClusterId("new"), new NodeId(1));
+        Internals.format(temporary, new ClusterId("new"), new NodeId(1));
 
         assertEquals(FailureFile.EMPTY, FailureFile.readFrom(directory));
     }

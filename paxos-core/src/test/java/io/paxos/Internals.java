@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.security.SecureRandom;
+import io.paxos.internal.model.Incarnation;
+import io.paxos.internal.journal.SegmentedJournal;
+import io.paxos.model.NodeId;
+import java.nio.file.Path;
+import io.paxos.model.ClusterId;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.facade.host.HostRuntime;
 import io.paxos.internal.facade.node.CheckedConfiguration;
@@ -49,5 +56,14 @@ public final class Internals {
     /** Checks the settings, and starts nothing. */
     public static CheckedConfiguration check(NodeBuilder builder) {
         return NodeSetup.check(builder);
+    }
+
+    /** Creates the directory of a node that has never started. */
+    public static void format(Path directory, ClusterId cluster, NodeId node) {
+        try {
+            SegmentedJournal.format(new FileStorage(directory), cluster, node, Incarnation.draw(new SecureRandom(), false));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 }

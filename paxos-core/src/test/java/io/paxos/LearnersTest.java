@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.node.DetailedStatus;
+import io.paxos.internal.facade.node.LearnerStatus;
 import io.paxos.internal.model.Ballot;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;

@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(120)
 class PaxosNodeTest {
-
     @TempDir
     Path directory;
 
@@ -439,17 +438,9 @@ class PaxosNodeTest {
             assertTrue(failure.getMessage().contains("formatIfEmpty(true)"), failure.getMessage());
             assertTrue(failure.getMessage().contains("start it with join(true)"), failure.getMessage());
             assertFalse(Files.exists(cluster.directory(1)));
-            NodeStarter.format(cluster.directory(1), new ClusterId("test"), new NodeId(1));
+            Internals.format(cluster.directory(1), new ClusterId("test"), new NodeId(1));
             cluster.start(1).awaitReady(TIMEOUT);
         }
-    }
-
-    @Test
-    void aFormattedDirectoryIsNotFormattedAgain() {
-        NodeStarter.format(directory, new ClusterId("test"), new NodeId(1));
-        NodeStartException failure = assertThrows(
-                NodeStartException.class, () -> NodeStarter.format(directory, new ClusterId("test"), new NodeId(1)));
-        assertTrue(failure.getMessage().contains(directory.toString()), failure.getMessage());
     }
 
     /** Returns a builder for a second n1 in the same network. */

@@ -259,7 +259,7 @@ class RejoinTest {
                 .voters(1)
                 .configure(HookedMachine::useShortTimeouts)
                 .build()) {
-            NodeStarter.format(cluster.directory(1), new ClusterId("test"), new NodeId(1));
+            Internals.format(cluster.directory(1), new ClusterId("test"), new NodeId(1));
             assertThrows(
                     IllegalArgumentException.class,
                     () -> cluster.start(1, new HookedMachine(), builder -> builder.rejoin(true)));

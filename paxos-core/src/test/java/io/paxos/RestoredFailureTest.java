@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.backup.GroupBackups;
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -135,7 +137,7 @@ final class RestoredFailureTest {
 
     private Path backupOf(Path directory) throws IOException {
         Path file = home.resolve("orders.backup");
-        Backup.copy(directory, file, listener);
+        DirectoryBackups.copy(directory, file, listener);
         return file;
     }
 
@@ -175,7 +177,7 @@ final class RestoredFailureTest {
         Path directory = failedNode(InMemory::new, false);
         Path file = backupOf(directory);
         assertWarnedOfFailure();
-        Backup.verify(file, listener);
+        DirectoryBackups.inspect(file, listener).info();
         assertWarnedOfFailure();
         restore(file, "new");
         assertWarnedOfFailure();
@@ -205,7 +207,7 @@ final class RestoredFailureTest {
             throw new AssertionError(interrupted);
         }
         warnings.clear();
-        Backup.verify(later, listener);
+        DirectoryBackups.inspect(later, listener).info();
         assertEquals(List.of(), warnings);
         try (PaxosNode node = start(restore(later, "newer"), machines.get(), Policy.STOP)) {
             assertEquals("a b c d e f g", write(node, "g"));
@@ -352,7 +354,7 @@ final class RestoredFailureTest {
                     "the replica waits",
                     () -> cluster.host(1).health().toString().contains("All voters have failed there"));
             cluster.stop(cluster.host(1));
-            Backup.copyGroups(cluster.directory(1), backups);
+            new GroupBackups().copy(cluster.directory(1), backups);
             cluster.start(1);
 
             cluster.host(2).restoreGroup(1, backups, listener, WAIT, true);

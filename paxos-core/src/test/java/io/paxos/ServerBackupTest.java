@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.backup.GroupBackups;
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
 import static io.paxos.GroupCounters.increment;
@@ -239,7 +240,7 @@ class ServerBackupTest {
             PaxosHost.settle(directory);
             assertEquals(
                     "2 files with groups 1-2",
-                    Backup.copyGroups(directory, backups).toString());
+                    new GroupBackups().copy(directory, backups).toString());
             assertEquals(
                     Set.of(0, 1, 2),
                     HostFiles.require(directory).logDirectories().keySet());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import static io.paxos.CounterCalls.TIMEOUT;
 import static io.paxos.CounterCalls.add;
 import static io.paxos.CounterCalls.awaitCount;
@@ -180,7 +181,7 @@ class WholeCommandTest {
             assertRefusesBad(cluster.node(1));
             add(cluster.node(1), "b");
             cluster.stop(cluster.node(1));
-            Backup.copy(cluster.directory(1), file, listener);
+            DirectoryBackups.copy(cluster.directory(1), file, listener);
         }
         var id = new NodeId(1);
         Backup.restore(file, home.resolve("new"), new ClusterId("new"), id, listener);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.journal;
 
+import io.paxos.Internals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -26,7 +27,7 @@ class CopyMarkerTest {
 
     @BeforeEach
     void format() {
-        NodeStarter.format(directory, CLUSTER, NODE);
+        Internals.format(directory, CLUSTER, NODE);
     }
 
     private Journal open() throws IOException {

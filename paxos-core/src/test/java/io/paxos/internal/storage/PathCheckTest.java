@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.storage;
 
+import java.io.UncheckedIOException;
+import io.paxos.Internals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -40,7 +42,7 @@ final class PathCheckTest {
     }
 
     private static void format(Path directory) {
-        NodeStarter.format(directory, new ClusterId("paths"), new NodeId(1));
+        Internals.format(directory, new ClusterId("paths"), new NodeId(1));
     }
 
     private static void assertRefused(Path path, String reason) {
@@ -121,7 +123,7 @@ final class PathCheckTest {
     void nodeThatAnEarlierReleaseFormattedElsewhereIsNotAbandoned() {
         format(home.resolve("x"));
         assertRefused(home.resolve("live/../x"), "earlier releases used " + home.resolve("x"));
-        assertThrows(NodeStartException.class, () -> format(home.resolve("live/../x")));
+        assertThrows(UncheckedIOException.class, () -> format(home.resolve("live/../x")));
         assertFalse(Files.exists(home.resolve("versions/x")));
         format(home.resolve("versions/x"));
         assertRefused(home.resolve("live/../x"), "to " + home.resolve("versions/x"));
@@ -152,7 +154,7 @@ final class PathCheckTest {
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a symbolic link needs a privilege on Windows")
     void brokenLinkIsNotSkipped() throws IOException {
         Files.createSymbolicLink(home.resolve("broken"), Path.of("absent/7"));
-        assertThrows(NodeStartException.class, () -> format(home.resolve("broken/../x")));
+        assertThrows(UncheckedIOException.class, () -> format(home.resolve("broken/../x")));
         assertFalse(Files.exists(home.resolve("x")));
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import static io.paxos.examples.cli.BadFlagException.checkFlag;
 import static io.paxos.examples.cli.BadFlagException.readFlags;
 import static io.paxos.examples.cli.BadFlagException.validateFlags;
@@ -87,11 +88,11 @@ public final class BackupCommand extends Subcommand implements Callable<Integer>
             }
             if (target.toString().equals("-")) {
                 // System.out would hide a broken pipe or a full disk.
-                BackupInfo info = Backup.copy(data, new FileOutputStream(FileDescriptor.out), console, options);
+                BackupInfo info = DirectoryBackups.copy(data, new FileOutputStream(FileDescriptor.out), console, options);
                 console.printNote("wrote " + BackupConsole.describe(info));
             } else {
                 console.printResult(
-                        target + " holds " + BackupConsole.describe(Backup.copy(data, target, console, options)) + ".");
+                        target + " holds " + BackupConsole.describe(DirectoryBackups.copy(data, target, console, options)) + ".");
             }
             return 0;
         } catch (IOException failed) {

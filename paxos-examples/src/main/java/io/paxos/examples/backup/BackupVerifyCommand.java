@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import io.paxos.Backup;
-import io.paxos.BackupDetails;
 import io.paxos.examples.cli.Subcommand;
+import io.paxos.internal.facade.backup.BackupDetails;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class BackupVerifyCommand extends Subcommand implements Callable<Integer> 
                 new CollectionCheck(file, console).run();
                 return 0;
             }
-            BackupDetails details = Backup.inspect(file, console);
+            BackupDetails details = DirectoryBackups.inspect(file, console);
             console.printResult(file + " is intact. It holds " + BackupConsole.describe(details.info()) + ".");
             Instant writtenAt = details.writtenAt();
             console.printResult("Cluster: " + Objects.toString(details.cluster(), "not recorded") + ". Written: "

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import io.paxos.Backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupOption;
@@ -57,8 +58,8 @@ record HostBackup(HostFiles host, @Nullable GroupSnapshots server, boolean allow
             throw new IOException(host.directory() + " held no replica of it; repeat the backup");
         }
         BackupInfo info = allowsStale
-                ? Backup.copy(replica, file, ofGroup, BackupOption.ALLOW_STALE)
-                : Backup.copy(replica, file, ofGroup);
+                ? DirectoryBackups.copy(replica, file, ofGroup, BackupOption.ALLOW_STALE)
+                : DirectoryBackups.copy(replica, file, ofGroup);
         console.printResult(file + " holds " + BackupConsole.describe(info) + ".");
         return true;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.Internals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -172,7 +173,7 @@ class BackupCommandsTest {
 
     @Test
     void badInputIsNamed() {
-        NodeStarter.format(home.resolve("fresh"), new ClusterId("kv"), new NodeId(1));
+        Internals.format(home.resolve("fresh"), new ClusterId("kv"), new NodeId(1));
         run("backup --data ~/fresh --to ~/file")
                 .assertFailed(
                         1,

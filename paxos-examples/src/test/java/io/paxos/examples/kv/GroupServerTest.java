@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.Internals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -98,7 +99,7 @@ class GroupServerTest {
 
     @Test
     void directoryOfOneLogIsRefusedWithGroups() {
-        NodeStarter.format(home.resolve("n1"), new ClusterId("paxos-kv"), new NodeId(1));
+        Internals.format(home.resolve("n1"), new ClusterId("paxos-kv"), new NodeId(1));
         server(Map.of(), "--groups=2 --replicas=1").assertFailed(4, "holds one log; start without --groups");
     }
 

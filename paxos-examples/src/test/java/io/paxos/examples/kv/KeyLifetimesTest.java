@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -94,7 +95,7 @@ class KeyLifetimesTest {
             List.of("a", "b", "c", "d", "e").forEach(key -> assertTenMinutesLeft(right, key));
 
             ahead.node.backup(home.resolve("backup"));
-            Instant date = Backup.inspect(home.resolve("backup"), new BackupListener() {})
+            Instant date = DirectoryBackups.inspect(home.resolve("backup"), new BackupListener() {})
                     .writtenAt();
             assertEquals(0, Duration.between(date, Instant.now()).toMinutes());
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.backup;
 
+import io.paxos.internal.snapshot.SnapshotMeta;
+import java.time.Instant;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.BackupInfo;
@@ -57,10 +59,25 @@ public final class DirectoryBackups {
                 .writeToStream(target));
     }
 
+    /** Writes a backup with this machine's date to a file. */
+    public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener, BackupOption... options) throws IOException {
+        return copy(nodeDirectory, target, listener, WallClock.epochMicros(), options);
+    }
+
+    /** Verifies every checksum of a backup, and returns its description. */
+    public static BackupDetails inspect(Path backup, BackupListener listener) throws IOException {
+        BackupFile.Intact intact = BackupFile.verify(backup, new ListenerObserver(listener));
+        SnapshotMeta header = intact.header();
+        return new BackupDetails(
+                new BackupInfo(header.slot(), intact.bytes()),
+                header.cluster(),
+                header.backupEpochMillis() == 0 ? null : Instant.ofEpochMilli(header.backupEpochMillis()));
+    }
+
     private static BackupWriter writerOf(
             Path nodeDirectory, BackupListener listener, long epochMicros, BackupOption... options) throws IOException {
         checkIo(Files.isDirectory(PathCheck.resolve(nodeDirectory)), nodeDirectory + " is not a directory");
-        requireOneLog(nodeDirectory, "Use PaxosHost.backup or Backup.copyGroups");
+        requireOneLog(nodeDirectory, "Use PaxosHost.backup, or the command backup");
         return new BackupWriter(
                 new FileStorage(nodeDirectory),
                 new ListenerObserver(listener),

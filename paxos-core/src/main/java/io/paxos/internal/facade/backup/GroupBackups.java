@@ -176,7 +176,7 @@ public final class GroupBackups {
         }
     }
 
-    /** Implements {@code Backup.copyGroups}. */
+    /** Copies each replica of a stopped or cut-off host. The files have the names that {@link #write} gives them. */
     public BackupReport copy(Path hostDirectory, Path target, BackupOption... options)
             throws IOException, InterruptedException {
         HostFiles host = HostFiles.require(hostDirectory);
@@ -184,7 +184,7 @@ public final class GroupBackups {
         writer.prepare(hostDirectory);
         writeAll(writer, host.groups(), (group, file) -> {
             Path replica = Objects.requireNonNull(host.directoryOf(group));
-            return DirectoryBackups.copy(replica, file, new GroupWarnings(group), WallClock.epochMicros(), options);
+            return DirectoryBackups.copy(replica, file, new GroupWarnings(group), options);
         });
         checkIo(!covered.isEmpty(), hostDirectory + " holds no replica");
         Path any = Objects.requireNonNull(host.directoryOf(covered.first()));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.node;
 
-import io.paxos.LearnerStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.NodeStatus;
 import io.paxos.internal.facade.NodeReports;

@@ -50,7 +50,6 @@ import org.slf4j.LoggerFactory;
  * the opened resources and throws {@link NodeStartException}.
  */
 public final class NodeStarter {
-
     private NodeStarter() {}
 
     /** Starts a lone node. */
@@ -327,20 +326,6 @@ public final class NodeStarter {
             return NodeStart.Intent.RESTART; // A start that checkMembers may refuse must leave the vote untouched.
         }
         return configuration.rejoin() ? NodeStart.Intent.REJOIN : NodeStart.Intent.JOIN;
-    }
-
-    /** Implements {@code PaxosNode.format}. */
-    public static void format(Path directory, ClusterId cluster, NodeId node) {
-        FileStorage storage = new FileStorage(directory);
-        try {
-            if (!SegmentedJournal.isFormatted(storage)) {
-                requireNoStore(directory);
-            }
-            SegmentedJournal.format(storage, cluster, node, freshIncarnation());
-        } catch (IOException failed) {
-            throw formatFailure(directory, failed);
-        }
-        logFormatted(storage, cluster, node);
     }
 
     private static NodeStartException formatFailure(Path directory, IOException failed) {

@@ -155,8 +155,8 @@ class GroupRestoreTest {
             assertTrue(refusal.startsWith(backup + " holds a newer backup"), refusal);
 
             assertEquals(
-                    hosts.directory(1) + " is the directory of a host with groups. Use PaxosHost.backup or"
-                            + " Backup.copyGroups",
+                    hosts.directory(1) + " is the directory of a host with groups. Use PaxosHost.backup, or"
+                            + " the command backup",
                     assertThrows(IOException.class, () -> Backup.copy(hosts.directory(1), backup))
                             .getMessage());
         }

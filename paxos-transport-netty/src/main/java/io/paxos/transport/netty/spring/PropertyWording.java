@@ -37,7 +37,7 @@ final class PropertyWording {
     /** A call such as {@code join(true)}, with the server's flag if the message offers it as the alternative. */
     private static final Pattern CALL =
             Pattern.compile("(?:(?:--[a-z-]+ or )|(?:call ))?\\b([a-zA-Z]+)\\((true|WAIT|SKIP|STOP)\\)"
-                    + "(?: on the builder, or PaxosNode.format once| or --[a-z-]+(?: wait| skip| stop)?)?");
+                    + "(?: on the builder| or --[a-z-]+(?: wait| skip| stop)?)?");
 
     /** The names that are no English words, and so can be replaced wherever they appear. */
     private static final Pattern NAME = Pattern.compile(

@@ -217,11 +217,6 @@ public final class ClientLoop {
         return closed;
     }
 
-    /** Runs code of the application on its executor. Until the client has ended, only the event loop may call this. */
-    void runCallback(Runnable callback) {
-        completer.add(callback);
-    }
-
     /** Returns whether the caller runs on the event loop, and therefore must not wait for it. */
     public boolean isOnEventLoop() {
         return loop.inEventLoop();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.report;
 
-import io.paxos.LearnerStatus;
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
 import io.paxos.Metric;
@@ -13,6 +12,7 @@ import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.facade.node.JournalFinding;
+import io.paxos.internal.facade.node.LearnerStatus;
 import io.paxos.internal.facade.node.SnapshotProgress;
 import io.paxos.model.NodeId;
 import io.paxos.transport.RestartHazard;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos;
+package io.paxos.internal.facade.node;
 
 import io.paxos.model.NodeId;
 import java.util.OptionalLong;
