@@ -2,8 +2,7 @@
 /**
  * The replicated log. Begin with {@link io.paxos.PaxosNode} for one log, or with {@link io.paxos.PaxosHost} for groups.
  *
- * <p>The packages that are exported to all modules are the API, except for the types that are marked
- * {@link io.paxos.model.Internal}. Everything else can change in any version.
+ * <p>The packages that are exported to all modules are the API. Everything else can change in any version.
  */
 @SuppressWarnings("module") // the targets of the qualified exports are compiled later
 module io.paxos {

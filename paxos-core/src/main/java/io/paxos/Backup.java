@@ -3,16 +3,12 @@ package io.paxos;
 
 import io.paxos.internal.facade.backup.DirectoryBackups;
 import io.paxos.internal.facade.backup.GroupBackups;
-import io.paxos.internal.facade.backup.ListenerObserver;
-import io.paxos.internal.node.backup.BackupFile;
 import io.paxos.internal.node.runtime.WallClock;
-import io.paxos.internal.snapshot.SnapshotMeta;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 
 /**
@@ -98,7 +94,8 @@ public final class Backup {
      * @throws IllegalArgumentException if the old cluster has the same name
      * @throws IOException if the source is unusable or in use, or the new directory is not empty or cannot be written
      */
-    public static RestoreReport restore(Path source, Path newDirectory, ClusterId cluster, NodeId node, RestoreOption... options)
+    public static RestoreReport restore(
+            Path source, Path newDirectory, ClusterId cluster, NodeId node, RestoreOption... options)
             throws IOException {
         return restore(source, newDirectory, cluster, node, LOGGING, options);
     }

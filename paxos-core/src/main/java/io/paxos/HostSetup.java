@@ -4,7 +4,7 @@ package io.paxos;
 import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.internal.base.SettingsAtFault;
+import io.paxos.internal.base.InvalidSettingException;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.host.HostConfiguration;
 import io.paxos.internal.facade.host.HostDirectory;
@@ -91,7 +91,7 @@ final class HostSetup implements HostConfiguration.Nodes {
     private HostSetup(HostBuilder<?> builder) {
         cluster = NodeSetup.requirePresent("cluster", builder.cluster);
         int nameLength = cluster.name().length();
-        var unused = SettingsAtFault.checking(
+        var unused = InvalidSettingException.checking(
                 "cluster",
                 () -> AllowedRange.require("cluster", nameLength, "characters", 1, GroupName.CLUSTER_LENGTH_MAX));
         node = NodeSetup.requirePresent("node", builder.node);
@@ -99,7 +99,7 @@ final class HostSetup implements HostConfiguration.Nodes {
         transport = NodeSetup.requirePresent("transport", builder.transport);
         formatIfEmpty = builder.formatIfEmpty;
         join = builder.join || builder.rejoin;
-        hosts = SettingsAtFault.checking(
+        hosts = InvalidSettingException.checking(
                 "hosts", () -> plannedHosts(NodeSetup.requirePresent("hosts", builder.hosts), builder.zones));
         eachReplica = builder.eachReplica;
         template = adjustedBuilder(builder.eachReplica, 0);
@@ -111,14 +111,14 @@ final class HostSetup implements HostConfiguration.Nodes {
     }
 
     private <M extends StateMachine> HostConfiguration<M> configurationOf(HostBuilder<M> builder) {
-        PlacementSettings settings = SettingsAtFault.checking(
+        PlacementSettings settings = InvalidSettingException.checking(
                 "groups",
                 () -> new PlacementSettings(
                         NodeSetup.requirePresent("groups", builder.groups), builder.replicas, template.alpha));
         if (!join && hosts.size() < builder.replicas) {
-            throw SettingsAtFault.mark(
-                    new IllegalArgumentException("hosts: " + builder.hosts + " are too few for " + builder.replicas
-                            + " replicas of each group"),
+            throw new InvalidSettingException(
+                    "hosts: " + builder.hosts + " are too few for " + builder.replicas + " replicas of each group",
+                    null,
                     "hosts");
         }
         requireConcurrency("snapshotWritersMax", builder.snapshotWritersMax);

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Flow;
 
 /**
  * Reads the applied commands in the order of the log. Thread-safe. It keeps no position, so any number of consumers can

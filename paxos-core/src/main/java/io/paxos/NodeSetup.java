@@ -6,7 +6,7 @@ import static io.paxos.internal.protocol.MessageSizes.FRAME_OVERHEAD_BYTES;
 import static io.paxos.internal.protocol.MessageSizes.SLOT_OVERHEAD_BYTES;
 
 import io.paxos.internal.base.AllowedRange;
-import io.paxos.internal.base.SettingsAtFault;
+import io.paxos.internal.base.InvalidSettingException;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.facade.node.DirectoryProbes;
@@ -65,12 +65,12 @@ final class NodeSetup {
         AllowedRange.require("founding learners", builder.learners.size(), 0, builder.foundingLearnersMax);
         // A joining node may list only some of the voters, so the cluster's quorums may be invalid for its list.
         QuorumSystem quorums = join ? new QuorumSystem.Majority() : builder.quorums;
-        FoundingPlan plan = SettingsAtFault.checking(
+        FoundingPlan plan = InvalidSettingException.checking(
                 "voters", () -> new FoundingPlan(voters, builder.learners, quorums, builder.alpha));
         Path directory = requirePresent("directory", builder.directory);
         String pathProblem = PathCheck.problemOf(directory);
         if (pathProblem != null) {
-            throw SettingsAtFault.mark(new IllegalArgumentException("directory: " + pathProblem), "directory");
+            throw new InvalidSettingException("directory: " + pathProblem, null, "directory");
         }
         Transport transport = requirePresent("transport", builder.transport);
         String obstacle = new MemberChecks(node, plan, transport)
@@ -81,9 +81,9 @@ final class NodeSetup {
         String clientAddress = builder.clientAddress;
         NodeAddress.requireValid(clientAddress);
         StateMachine stateMachine = stateMachineOf(builder);
-        Duration submitTimeout = SettingsAtFault.checking(
+        Duration submitTimeout = InvalidSettingException.checking(
                 "submitTimeout", () -> Timeouts.require("submitTimeout", builder.submitTimeout));
-        Timing timing = SettingsAtFault.checking("electionTimeout", () -> timing(builder));
+        Timing timing = InvalidSettingException.checking("electionTimeout", () -> timing(builder));
         TimeSettings time = builder.time.check(builder.electionTimeoutMin);
         Supplier<CommitClock> commitClocks = builder.time.clocks(builder.electionTimeoutMin);
         ProtocolLimits limits = limits(builder);
@@ -103,7 +103,7 @@ final class NodeSetup {
         DiskTimeouts diskTimeouts = diskTimeouts(builder, timing);
         int snapshotWritePercentMax =
                 (int) AllowedRange.require("snapshotWritePercentMax", builder.snapshotWritePercentMax, 1, 100);
-        int releaseMax = SettingsAtFault.checking("automaticReleaseMax", () ->
+        int releaseMax = InvalidSettingException.checking("automaticReleaseMax", () ->
                 (int) AllowedRange.require("automaticReleaseMax", builder.automaticReleaseMax, 0, Integer.MAX_VALUE));
         DriverOptions options = DriverOptions.of(
                         timing, limits, applyBacklogBytesMax, journalBacklogBytesMax, diskTimeouts)

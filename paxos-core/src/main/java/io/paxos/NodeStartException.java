@@ -2,6 +2,8 @@
 package io.paxos;
 
 import io.paxos.internal.facade.StartFailures;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node could not start, or a directory could not be formatted. The message names the cause, the directory or address,
@@ -11,14 +13,31 @@ public final class NodeStartException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
+    private final String[] settings;
+
     /** Creates an exception without a cause. */
     public NodeStartException(String message) {
         super(message);
+        this.settings = new String[0];
     }
 
     /** Creates an exception with a cause. */
     public NodeStartException(String message, Throwable cause) {
-        super(message, cause);
+        this(message, cause, new String[0]);
+    }
+
+    /** Creates the exception for a failure that these {@link #settings} can cure. */
+    public NodeStartException(String message, @Nullable Throwable cause, String... settings) {
+        super(message);
+        this.settings = settings.clone();
+        if (cause != null) {
+            initCause(cause);
+        }
+    }
+
+    /** Returns the names of the builder's methods to check, such as {@code directory}. The list may be empty. */
+    public List<String> settings() {
+        return List.of(settings);
     }
 
     /** Returns false, because no command was submitted. */

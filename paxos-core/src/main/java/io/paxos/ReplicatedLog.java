@@ -2,7 +2,6 @@
 package io.paxos;
 
 import io.paxos.internal.facade.ReleaseQuery;
-import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -128,9 +127,9 @@ public interface ReplicatedLog {
 
     /**
      * Returns a view whose commands need at least this release. The default returns this log, because a node or a host
-     * asks its own state machine.
+     * asks its own state machine. {@code Codecs.withReleases} calls this method, so a wrapper of a client must forward
+     * it.
      */
-    @Internal
     default ReplicatedLog requiringRelease(int release) {
         return this;
     }

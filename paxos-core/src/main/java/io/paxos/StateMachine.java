@@ -251,4 +251,13 @@ public interface StateMachine {
     default byte[] query(byte[] query) {
         throw new UnsupportedOperationException(getClass().getName() + " answers no queries");
     }
+
+    /**
+     * Estimates the heap in bytes that a snapshot of the present state needs. The default is 0, which means unknown. If
+     * the result exceeds the heap, the node's health warns, and the node takes only the snapshots that it must. Any
+     * thread may call this method, and it must neither block nor throw.
+     */
+    default long snapshotHeapBytes() {
+        return 0;
+    }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.internal.facade.backup.DirectoryBackups;
 import static io.paxos.Eventually.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -11,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.backup.BackupDetails;
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import io.paxos.internal.journal.InspectedJournal;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.model.ClusterId;
@@ -242,7 +242,8 @@ final class BackupLogTest {
                     }
                 }
             };
-            String refusal = assertThrows(IOException.class, () -> DirectoryBackups.copy(home.resolve("old"), file, slowJob))
+            String refusal = assertThrows(
+                            IOException.class, () -> DirectoryBackups.copy(home.resolve("old"), file, slowJob))
                     .getMessage();
             assertTrue(refusal.contains("holds a newer backup"), refusal);
             assertEquals(node.status().applied(), Backup.verify(file).slot());

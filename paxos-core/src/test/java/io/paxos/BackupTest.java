@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.internal.facade.backup.DirectoryBackups;
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.RecordingMachine.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -11,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.ClusterId;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.internal.facade.backup.GroupBackups;
 import static io.paxos.DormantRestartsTest.start;
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
@@ -12,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.backup.GroupBackups;
 import io.paxos.internal.host.agent.HostIdentity;
 import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.internal.storage.FileStorage;
@@ -155,8 +155,8 @@ class DormantFoundingTest {
     void onlyTheRunningHostBacksUpAGroupThatHasNeverStarted() throws Exception {
         start(oneHost()).close();
 
-        IOException refusal =
-                assertThrows(IOException.class, () -> new GroupBackups().copy(home.resolve("n1"), home.resolve("stopped")));
+        IOException refusal = assertThrows(
+                IOException.class, () -> new GroupBackups().copy(home.resolve("n1"), home.resolve("stopped")));
         assertTrue(refusal.getMessage().contains("only the running host can back it up"), refusal.getMessage());
         try (PaxosHost<?> host = start(oneHost())) {
             assertEquals(

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.node.DetailedStatus;
-import io.paxos.internal.model.HeapDemand;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.Entry;
@@ -151,7 +150,7 @@ final class EarlySnapshotTest {
 
     @Test
     void aStateThatMayNotFitIntoTheHeapGetsNoEarlySnapshot() throws IOException {
-        class Large extends Counter implements HeapDemand {
+        class Large extends Counter {
             @Override
             public long snapshotHeapBytes() {
                 return Long.MAX_VALUE;

@@ -22,7 +22,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.FailedCommand.Policy;
-import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.failure.FailureFile;

@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.security.SecureRandom;
-import io.paxos.internal.model.Incarnation;
-import io.paxos.internal.journal.SegmentedJournal;
-import io.paxos.model.NodeId;
-import java.nio.file.Path;
-import io.paxos.model.ClusterId;
-import io.paxos.internal.storage.FileStorage;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.facade.host.HostRuntime;
 import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.host.agent.DormantTable;
+import io.paxos.internal.journal.SegmentedJournal;
 import io.paxos.internal.node.runtime.NodeRuntime;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 
 /** Gives the tests of any package the objects behind the API types. */
@@ -61,7 +61,8 @@ public final class Internals {
     /** Creates the directory of a node that has never started. */
     public static void format(Path directory, ClusterId cluster, NodeId node) {
         try {
-            SegmentedJournal.format(new FileStorage(directory), cluster, node, Incarnation.draw(new SecureRandom(), false));
+            SegmentedJournal.format(
+                    new FileStorage(directory), cluster, node, Incarnation.draw(new SecureRandom(), false));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

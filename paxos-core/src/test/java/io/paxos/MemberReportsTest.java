@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.node.MemberChecks;
 import io.paxos.internal.model.FoundingPlan;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.message.Frame;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -12,10 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.node.DetailedStatus;
-import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.model.Ballot;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
 import io.paxos.transport.InProcessNetwork;

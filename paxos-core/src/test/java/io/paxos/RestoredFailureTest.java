@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.internal.facade.backup.GroupBackups;
-import io.paxos.internal.facade.backup.DirectoryBackups;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.FailedCommand.Policy;
+import io.paxos.internal.facade.backup.DirectoryBackups;
+import io.paxos.internal.facade.backup.GroupBackups;
 import io.paxos.internal.node.failure.ApplyFailure;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.FailureFile;

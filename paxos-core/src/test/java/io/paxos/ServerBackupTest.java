@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.internal.facade.backup.GroupBackups;
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
 import static io.paxos.GroupCounters.increment;
@@ -10,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.backup.GroupBackups;
 import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.host.placement.PlacementCodec;
 import io.paxos.internal.host.placement.Plan;

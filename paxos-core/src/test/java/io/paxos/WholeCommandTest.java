@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.internal.facade.backup.DirectoryBackups;
 import static io.paxos.CounterCalls.TIMEOUT;
 import static io.paxos.CounterCalls.add;
 import static io.paxos.CounterCalls.awaitCount;
@@ -15,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.FailedCommand.Policy;
 import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import java.util.Collection;
-import java.util.Map;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.Collection;
+import java.util.Map;
 
 /** Wraps and fakes the library's interfaces, as an application can. */
 public final class Wrappers {

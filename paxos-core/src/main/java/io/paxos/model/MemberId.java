@@ -2,7 +2,6 @@
 package io.paxos.model;
 
 import io.paxos.internal.model.Ballot;
-import io.paxos.internal.model.Incarnation;
 import org.jspecify.annotations.Nullable;
 
 /**

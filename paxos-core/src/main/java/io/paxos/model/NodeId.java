@@ -3,7 +3,6 @@ package io.paxos.model;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
-import io.paxos.internal.model.Incarnation;
 import org.jspecify.annotations.Nullable;
 
 /**

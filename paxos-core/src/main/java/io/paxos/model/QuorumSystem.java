@@ -2,7 +2,6 @@
 package io.paxos.model;
 
 import io.paxos.internal.model.Membership;
-import io.paxos.internal.model.VoterSet;
 
 /**
  * Defines which sets of voters can elect a leader (phase 1) and which can choose a value (phase 2). Every phase-1
@@ -11,9 +10,11 @@ import io.paxos.internal.model.VoterSet;
  */
 public sealed interface QuorumSystem permits QuorumSystem.Majority, QuorumSystem.FlexibleSizes {
 
-    boolean isPhase1Quorum(VoterSet set, int voters);
+    /** Returns whether {@code count} of all {@code voters} can elect a leader. */
+    boolean isPhase1Quorum(int count, int voters);
 
-    boolean isPhase2Quorum(VoterSet set, int voters);
+    /** Returns whether {@code count} of all {@code voters} can choose a value. */
+    boolean isPhase2Quorum(int count, int voters);
 
     /**
      * Checks that the system is valid for this number of voters.
@@ -26,13 +27,13 @@ public sealed interface QuorumSystem permits QuorumSystem.Majority, QuorumSystem
     record Majority() implements QuorumSystem {
 
         @Override
-        public boolean isPhase1Quorum(VoterSet set, int voters) {
-            return set.size() * 2 > voters;
+        public boolean isPhase1Quorum(int count, int voters) {
+            return count * 2 > voters;
         }
 
         @Override
-        public boolean isPhase2Quorum(VoterSet set, int voters) {
-            return set.size() * 2 > voters;
+        public boolean isPhase2Quorum(int count, int voters) {
+            return count * 2 > voters;
         }
 
         @Override
@@ -60,13 +61,13 @@ public sealed interface QuorumSystem permits QuorumSystem.Majority, QuorumSystem
         }
 
         @Override
-        public boolean isPhase1Quorum(VoterSet set, int voters) {
-            return set.size() >= phase1;
+        public boolean isPhase1Quorum(int count, int voters) {
+            return count >= phase1;
         }
 
         @Override
-        public boolean isPhase2Quorum(VoterSet set, int voters) {
-            return set.size() >= phase2;
+        public boolean isPhase2Quorum(int count, int voters) {
+            return count >= phase2;
         }
 
         @Override

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
-import io.paxos.internal.model.Incarnation;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 

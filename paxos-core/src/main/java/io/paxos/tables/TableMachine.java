@@ -15,7 +15,6 @@ import io.paxos.internal.tables.state.BatchSender;
 import io.paxos.internal.tables.state.TableLimits;
 import io.paxos.internal.tables.state.TableReplica;
 import io.paxos.model.Entry;
-import io.paxos.model.Internal;
 import java.io.DataInput;
 import java.io.IOException;
 import java.time.Duration;
@@ -97,7 +96,6 @@ public final class TableMachine implements NodeAwareStateMachine {
     }
 
     /** Like {@link #tables}, for a framework. If no node runs this machine at the first use, the action starts it. */
-    @Internal
     public Tables tablesAfter(Runnable start) {
         Supplier<TableRuntime> runtime = () -> {
             if (tables == null) {

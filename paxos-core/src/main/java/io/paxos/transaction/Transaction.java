@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transaction;
 
-import io.paxos.model.Internal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -58,8 +57,10 @@ public interface Transaction {
     /** Adds a command for this group. Without keys, it locks the whole group. */
     Transaction add(int group, byte[] command);
 
-    /** Declares the release that a command needs. Call it before adding the command, and do not change the array. */
-    @Internal
+    /**
+     * Declares the release that a command needs. Call it before adding the command, and do not change the array.
+     * {@code Codecs.withReleases} calls this method, so a wrapper must forward it.
+     */
     default void requireRelease(byte[] command, int release) {}
 
     /** Like {@link #commit(Duration)}, with the default timeout of commands. */

@@ -3,7 +3,7 @@ package io.paxos.transport;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
-import io.paxos.internal.model.Incarnation;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.util.Objects;
 

@@ -8,7 +8,6 @@ import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.LossyValueException;
 import io.paxos.internal.base.jvm.RunningCheck;
 import io.paxos.model.Entry;
-import io.paxos.model.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,7 +138,6 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
     }
 
     /** Returns the result of a trial. If JSON refuses it, the trial must fail, because a committed part cannot. */
-    @Internal
     protected final R requireLosslessResult(R result) {
         codecs.results().requireLossless(result);
         return result;

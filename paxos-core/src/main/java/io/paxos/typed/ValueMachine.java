@@ -8,9 +8,7 @@ import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.EmittedEvents;
-import io.paxos.internal.model.HeapDemand;
 import io.paxos.model.Entry;
-import io.paxos.model.Internal;
 import java.io.DataInput;
 import java.io.IOException;
 import java.time.Duration;
@@ -50,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * @param <A> answers to queries
  */
 public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q, A>
-        implements TransactionalTypedStateMachine<C>, HistoricStateMachine, HeapDemand {
+        implements TransactionalTypedStateMachine<C>, HistoricStateMachine {
 
     /**
      * A deterministic function that applies one command. If it throws on all voters, the state stays unchanged, and
@@ -288,8 +286,10 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         };
     }
 
-    /** Makes a command fail if its step modifies the state, or returns one that no snapshot can hold. */
-    @Internal
+    /**
+     * Makes a command fail if its step modifies the state, or returns one that no snapshot can hold. The test clusters
+     * call this. It is too slow for production.
+     */
     public void useInTest() {
         stepCheck.useInTest();
     }
@@ -453,7 +453,6 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         state = snapshots.restore(in);
     }
 
-    @Internal
     @Override
     public long snapshotHeapBytes() {
         return snapshots.heapBytesFor(state);

@@ -29,7 +29,6 @@ import java.util.stream.Stream;
  *   <li>{@code node.driver} uses {@code base.health} to say what an automatic join waits for.
  *   <li>{@code consumer} and {@code host.backup} use {@code base.jvm} to unwrap the failures of futures.
  *   <li>{@code typed} uses {@code store} for the hash of a row, and {@code base.jvm} for the running check.
- *   <li>{@code transaction} uses {@code model} to mark a method as internal.
  *   <li>{@code store.rocksdb} uses {@code node.callback} for the thread that frees disk space after a split.
  *   <li>{@code journal} uses {@code hostlog}. Groups share forces, but repair and retention stay per replica.
  *   <li>{@code host} uses {@code node.work} and {@code transport}, so that the simulator runs what groups share.

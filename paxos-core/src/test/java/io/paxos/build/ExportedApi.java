@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.build;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.model.Internal;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
@@ -28,16 +28,38 @@ import java.util.stream.Stream;
 /**
  * Compares a module's API with its list in {@code src/test/resources/api.txt}, so that a review sees each change.
  *
- * <p>The API consists of the public and protected signatures of the exported packages, without those that are marked
- * {@link Internal}. Each signature is one line of the form {@code TYPE: DECLARATION}.
+ * <p>The API consists of the public and protected signatures of the exported packages.
+ * Each signature is one line of the form {@code TYPE: DECLARATION}.
  */
 public final class ExportedApi {
 
     private static final Path SOURCES = Path.of("src", "main", "java");
     private static final Path LIST = Path.of("src", "test", "resources", "api.txt");
     private static final Pattern EXPORT = Pattern.compile("(?m)^\\s*exports\\s+([\\w.]+)\\s*;");
+    private static final Pattern INTERNAL_TYPE = Pattern.compile("io\\.paxos(\\.\\w+)*\\.internal\\.");
 
     private ExportedApi() {}
+
+    /**
+     * Fails if a signature names a type that users cannot reach.
+     *
+     * @param exempt the simple names of exactly those exported types that have such a signature
+     */
+    public static void assertNoInternalTypeExceptIn(String... exempt) throws IOException, ClassNotFoundException {
+        List<String> lines = withInternalType(signaturesOfModule());
+        assertEquals(
+                Set.of(exempt),
+                lines.stream()
+                        .map(line -> line.replaceFirst("[a-z.]*(\\w+).*", "$1"))
+                        .collect(Collectors.toSet()),
+                () -> "These signatures name an internal type:\n" + String.join("\n", lines));
+    }
+
+    static List<String> withInternalType(Set<String> signatures) {
+        return signatures.stream()
+                .filter(line -> INTERNAL_TYPE.matcher(line).find())
+                .toList();
+    }
 
     /** Checks the module in the working directory. With {@code -Dapi.rewrite}, it first rewrites the list. */
     public static void assertListed() throws IOException, ClassNotFoundException {
@@ -52,12 +74,10 @@ public final class ExportedApi {
                         + String.join("\n", differences));
     }
 
-    /** Returns the public types of an exported package that are neither marked as internal nor deprecated. */
-    static Set<Class<?>> unmarkedTypesOf(String exported) throws IOException, ClassNotFoundException {
+    /** Returns the public types of an exported package. */
+    static Set<Class<?>> publicTypesOf(String exported) throws IOException, ClassNotFoundException {
         return typesOf(exported).stream()
                 .filter(type -> isVisible(type.getModifiers()))
-                .filter(type ->
-                        !type.isAnnotationPresent(Internal.class) && !type.isAnnotationPresent(Deprecated.class))
                 .collect(Collectors.toSet());
     }
 
@@ -96,7 +116,7 @@ public final class ExportedApi {
     /** Returns the lines of a type and its nested types, or none if the type is not API. */
     static Set<String> signatures(Class<?> type) {
         Set<String> lines = new TreeSet<>();
-        if (isVisible(type.getModifiers()) && !type.isAnnotationPresent(Internal.class)) {
+        if (isVisible(type.getModifiers())) {
             declarations(type).forEach(each -> lines.add(type.getName() + ": " + each.replace("java.lang.", "")));
             Stream.of(type.getDeclaredClasses()).forEach(nested -> lines.addAll(signatures(nested)));
         }
@@ -159,7 +179,6 @@ public final class ExportedApi {
     private static <M extends Member & AnnotatedElement> List<M> visible(M[] declared, M[] inherited) {
         return Stream.concat(Stream.of(declared), Stream.of(inherited))
                 .filter(member -> isVisible(member.getModifiers()) && !member.isSynthetic())
-                .filter(member -> !member.isAnnotationPresent(Internal.class))
                 .toList();
     }
 

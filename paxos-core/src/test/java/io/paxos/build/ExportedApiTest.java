@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.TransactionalStateMachine;
+import io.paxos.internal.model.Ballot;
 import io.paxos.model.GroupMessage;
-import io.paxos.model.Internal;
 import io.paxos.transaction.Transaction;
 import io.paxos.transaction.TransactionOutcome;
 import io.paxos.typed.TransactionalTypedStateMachine;
@@ -31,13 +31,7 @@ class ExportedApiTest {
 
         default void refresh() {}
 
-        @Internal
-        default void reset() {}
-
         interface AddedType {}
-
-        @Internal
-        interface InternalType {}
     }
 
     public interface WithAbstractMethod {
@@ -71,12 +65,30 @@ class ExportedApiTest {
     }
 
     @Test
+    void noSignatureNamesAnInternalType() throws Exception {
+        ExportedApi.assertNoInternalTypeExceptIn("Frame", "InProcessTransport", "Transport");
+    }
+
+    public interface WithInternalType {
+        List<Ballot> ballots();
+
+        List<String> names();
+    }
+
+    @Test
+    void anInternalTypeIsFoundAlsoAsATypeArgument() {
+        assertEquals(
+                List.of("T: abstract java.util.List<io.paxos.internal.model.Ballot> ballots()"),
+                ExportedApi.withInternalType(renamed(WithInternalType.class)));
+    }
+
+    @Test
     void theTypesForWorkAcrossGroupsArePartOfTheApi() throws Exception {
-        assertTrue(ExportedApi.unmarkedTypesOf("io.paxos.transaction")
+        assertTrue(ExportedApi.publicTypesOf("io.paxos.transaction")
                 .containsAll(Set.of(Transaction.class, TransactionOutcome.class)));
-        assertTrue(ExportedApi.unmarkedTypesOf("io.paxos").contains(TransactionalStateMachine.class));
-        assertTrue(ExportedApi.unmarkedTypesOf("io.paxos.model").contains(GroupMessage.class));
-        assertTrue(ExportedApi.unmarkedTypesOf("io.paxos.typed")
+        assertTrue(ExportedApi.publicTypesOf("io.paxos").contains(TransactionalStateMachine.class));
+        assertTrue(ExportedApi.publicTypesOf("io.paxos.model").contains(GroupMessage.class));
+        assertTrue(ExportedApi.publicTypesOf("io.paxos.typed")
                 .containsAll(Set.of(
                         TransactionalTypedStateMachine.class,
                         TypedGroups.class,
@@ -85,7 +97,7 @@ class ExportedApiTest {
     }
 
     @Test
-    void additionsAreReportedUnlessTheyAreInternal() {
+    void additionsAreReported() {
         assertEquals(
                 List.of("+ T$AddedType: interface", "+ T: void refresh()"),
                 differences(Original.class, WithAdditions.class));

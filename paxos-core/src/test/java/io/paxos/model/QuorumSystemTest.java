@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.VoterSet;
 import io.paxos.model.QuorumSystem.FlexibleSizes;
@@ -31,8 +30,8 @@ class QuorumSystemTest {
         int[] needed = {0, 1, 2, 2, 3, 3, 4, 4};
         for (long bits = 0; bits < 1L << voters; bits++) {
             boolean quorum = count(bits, voters) >= needed[voters];
-            assertEquals(quorum, majority.isPhase1Quorum(new VoterSet(bits), voters), bits + " of " + voters);
-            assertEquals(quorum, majority.isPhase2Quorum(new VoterSet(bits), voters), bits + " of " + voters);
+            assertEquals(quorum, majority.isPhase1Quorum(Long.bitCount(bits), voters), bits + " of " + voters);
+            assertEquals(quorum, majority.isPhase2Quorum(Long.bitCount(bits), voters), bits + " of " + voters);
         }
         assertTrue(everyPhase1MeetsEveryPhase2(majority, voters));
     }
@@ -118,8 +117,8 @@ class QuorumSystemTest {
     private static void assertCountsSizes(QuorumSystem sizes, int phase1, int phase2, int voters) {
         for (long bits = 0; bits < 1L << voters; bits++) {
             int count = count(bits, voters);
-            assertEquals(count >= phase1, sizes.isPhase1Quorum(new VoterSet(bits), voters));
-            assertEquals(count >= phase2, sizes.isPhase2Quorum(new VoterSet(bits), voters));
+            assertEquals(count >= phase1, sizes.isPhase1Quorum(Long.bitCount(bits), voters));
+            assertEquals(count >= phase2, sizes.isPhase2Quorum(Long.bitCount(bits), voters));
         }
     }
 
@@ -128,10 +127,10 @@ class QuorumSystemTest {
         List<VoterSet> phase2 = new ArrayList<>();
         for (long bits = 0; bits < 1L << voters; bits++) {
             VoterSet set = new VoterSet(bits);
-            if (system.isPhase1Quorum(set, voters)) {
+            if (system.isPhase1Quorum(set.size(), voters)) {
                 phase1.add(set);
             }
-            if (system.isPhase2Quorum(set, voters)) {
+            if (system.isPhase2Quorum(set.size(), voters)) {
                 phase2.add(set);
             }
         }

@@ -2,7 +2,6 @@
 package io.paxos.typed;
 
 import static io.paxos.Eventually.TIMEOUT;
-import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

@@ -41,4 +41,9 @@ class ExportedApiTest {
                 assertThrows(IllegalStateException.class, () -> CoreVersion.requireSame("0.7.1", "0.7.0"))
                         .getMessage());
     }
+
+    @Test
+    void noSignatureNamesAnInternalType() throws IOException, ClassNotFoundException {
+        ExportedApi.assertNoInternalTypeExceptIn();
+    }
 }

@@ -101,7 +101,9 @@ class ModifiedStateTest {
 
                 var thrown = assertThrows(IllegalArgumentException.class, () -> machine.apply(entry));
 
-                assertFalse(EmittedEvents.LimitException.causing(thrown).isUndoneBy(machine), "a replay must undo " + command);
+                assertFalse(
+                        EmittedEvents.LimitException.causing(thrown).isUndoneBy(machine),
+                        "a replay must undo " + command);
                 assertEquals(2, machine.state()[0], command);
             }
         }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Joins the API to the layers below: it checks arguments, creates futures, turns outcomes into exceptions, and judges
- * health. It is the only layer that may use {@code io.paxos}. {@code ApiAccess} reaches the hidden members of those
- * types.
+ * health. It is the only layer that may use {@code io.paxos}. {@code RunningServers} finds the library's own object
+ * behind a user's node or host.
  *
- * <p>A class that {@code StateMachine}, {@code ReplicatedLog}, {@code ReplicatedGroups} or {@code LogReader} uses must
- * not lead back to that interface. So it takes functions as arguments, and avoids {@code ApiAccess}.
+ * <p>A class that a type of the API uses must not lead back to that type. So it takes functions as arguments. The only
+ * exceptions are {@code LocalNode} and {@code LocalHost}, which the builders create.
  *
  * <p>What must never happen: a decision of the protocol is made here, because the simulator does not run this layer.
  */

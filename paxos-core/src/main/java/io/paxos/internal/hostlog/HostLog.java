@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.hostlog;
 
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.storage.IoFailures;
 import io.paxos.internal.storage.Storage;
+import io.paxos.model.Incarnation;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

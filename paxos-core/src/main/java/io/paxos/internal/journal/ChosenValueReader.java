@@ -2,12 +2,12 @@
 package io.paxos.internal.journal;
 
 import io.paxos.internal.model.Ballot;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.storage.IoFailures;
 import io.paxos.internal.storage.ResourceShortageException;
 import io.paxos.internal.storage.Storage;
+import io.paxos.model.Incarnation;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;

@@ -5,13 +5,13 @@ import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.internal.model.CorruptValueException;
 import io.paxos.internal.model.Founding;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.storage.Crc32c;
 import io.paxos.internal.storage.Storage;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.journal;
 
-import io.paxos.internal.model.Incarnation;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Incarnation;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

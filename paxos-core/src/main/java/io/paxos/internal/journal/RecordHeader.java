@@ -2,9 +2,9 @@
 package io.paxos.internal.journal;
 
 import io.paxos.internal.model.Ballot;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Slots;
 import io.paxos.internal.storage.Crc32c;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.nio.ByteBuffer;

@@ -2,12 +2,12 @@
 package io.paxos.internal.journal;
 
 import io.paxos.internal.model.Founding;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.storage.Crc32c;
 import io.paxos.internal.storage.StorageFile;
 import io.paxos.internal.storage.StorageIo;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.message;
 
-import io.paxos.internal.model.Incarnation;
 import io.paxos.message.Frame;
 import io.paxos.message.MalformedFrameException;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@
 package io.paxos.internal.message;
 
 import io.paxos.internal.model.Ballot;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Slots;
+import io.paxos.model.Incarnation;
 
 /**
  * The state of one replica, as its host reports it in a {@link Message.Beat}. Safety never depends on a claim.

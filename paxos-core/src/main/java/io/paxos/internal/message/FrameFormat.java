@@ -2,11 +2,11 @@
 package io.paxos.internal.message;
 
 import io.paxos.internal.model.CorruptValueException;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.PieceMemory;
 import io.paxos.message.Frame;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.nio.BufferOverflowException;

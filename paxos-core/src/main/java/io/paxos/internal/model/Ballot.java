@@ -2,6 +2,7 @@
 package io.paxos.internal.model;
 
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import org.jspecify.annotations.Nullable;
 

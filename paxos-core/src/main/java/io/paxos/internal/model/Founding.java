@@ -4,6 +4,7 @@ package io.paxos.internal.model;
 import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 
 /**
  * The result of bootstrapping a cluster: its unique id and its initial membership. It never changes.

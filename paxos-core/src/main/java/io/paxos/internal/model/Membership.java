@@ -55,7 +55,8 @@ public record Membership(long version, List<MemberId> voters, List<NodeId> learn
         for (int i = 0; i < voters.size(); i++) {
             witnesses = voters.get(i).isWitness() ? witnesses.with(i) : witnesses;
         }
-        if (quorums.isPhase1Quorum(witnesses, voters.size()) || quorums.isPhase2Quorum(witnesses, voters.size())) {
+        if (quorums.isPhase1Quorum(witnesses.size(), voters.size())
+                || quorums.isPhase2Quorum(witnesses.size(), voters.size())) {
             throw new IllegalArgumentException("the witnesses alone would be a quorum, but none of them has the state;"
                     + " use more full voters, or larger quorums");
         }
@@ -111,11 +112,11 @@ public record Membership(long version, List<MemberId> voters, List<NodeId> learn
     }
 
     public boolean isPhase1Quorum(VoterSet set) {
-        return quorums.isPhase1Quorum(set, voters.size());
+        return quorums.isPhase1Quorum(set.size(), voters.size());
     }
 
     public boolean isPhase2Quorum(VoterSet set) {
-        return quorums.isPhase2Quorum(set, voters.size());
+        return quorums.isPhase2Quorum(set.size(), voters.size());
     }
 
     /** Whether both memberships have the same voters and the same quorum system. */

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.journal;
 
-import io.paxos.Internals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.paxos.internal.facade.node.NodeStarter;
+import io.paxos.Internals;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.storage.Crc32c;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.internal.storage.Storage;
 import io.paxos.internal.storage.StorageFile;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -56,7 +56,8 @@ final class IgnoredFieldsTest {
     void aRepeatedFieldIsRefusedUnlessTheCodecKeepsIt() {
         String text = "{'cents':1,'cents':1000}";
 
-        String refusal = assertThrows(IgnoredFieldException.class, () -> decode(text)).getMessage();
+        String refusal =
+                assertThrows(IgnoredFieldException.class, () -> decode(text)).getMessage();
 
         assertTrue(refusal.endsWith("cents occurs twice"), refusal);
         assertArrayEquals(json(text), IgnoredFields.decodeWhole(json(text), byte[]::clone, byte[]::clone));

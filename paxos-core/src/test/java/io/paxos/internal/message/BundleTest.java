@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.build.GoldenFile;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.message.Frame;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import java.io.IOException;
 import java.nio.ByteBuffer;

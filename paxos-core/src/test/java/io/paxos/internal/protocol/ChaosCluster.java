@@ -10,12 +10,12 @@ import io.paxos.internal.model.DurableRecord;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.Founding;
 import io.paxos.internal.model.FoundingPlan;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.Value;
 import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.protocol.Effects.Envelope;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
@@ -427,7 +427,7 @@ final class ChaosCluster {
             for (int i = 0; i < nodes.size(); i++) {
                 set = voters.contains(nodes.get(i).id) ? set.with(i) : set;
             }
-            if (plan.quorums().isPhase2Quorum(set, nodes.size())) {
+            if (plan.quorums().isPhase2Quorum(set.size(), nodes.size())) {
                 Value other = chosen.putIfAbsent(vote.slot(), vote.value());
                 if (other != null && !other.equals(vote.value())) {
                     throw new AssertionError("slot " + vote.slot() + " chosen twice: " + other + " and " + vote);

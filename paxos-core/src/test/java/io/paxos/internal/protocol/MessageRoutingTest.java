@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.message.Message;
 import io.paxos.internal.message.MessageTable;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.internal.message.ChangeObstacle;
 import io.paxos.internal.message.Message.Canvass;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.storage;
 
-import java.io.UncheckedIOException;
-import io.paxos.Internals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,12 +10,13 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.paxos.NodeStartException;
+import io.paxos.Internals;
 import io.paxos.PaxosNode;
-import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
+import io.paxos.transport.InProcessNetwork;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -139,7 +138,16 @@ final class PathCheckTest {
         logger.addAppender(events);
         logger.setLevel(Level.INFO);
         try {
-            format(home.resolve("live/../x"));
+            PaxosNode.builder()
+                    .cluster("paths")
+                    .node("n1")
+                    .voters("n1")
+                    .directory(home.resolve("live/../x"))
+                    .formatIfEmpty(true)
+                    .transport(new InProcessNetwork().transport(new NodeId(1)))
+                    .stateMachine(entry -> entry.command())
+                    .start()
+                    .close();
         } finally {
             logger.setLevel(level);
             logger.detachAppender(events);

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
-import io.paxos.internal.facade.backup.DirectoryBackups;
 import static io.paxos.examples.cli.BadFlagException.checkFlag;
 import static io.paxos.examples.cli.BadFlagException.readFlags;
 import static io.paxos.examples.cli.BadFlagException.validateFlags;
 
-import io.paxos.Backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupOption;
 import io.paxos.examples.admin.ChangeClient;
@@ -18,6 +16,7 @@ import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.login.LoginOptions;
 import io.paxos.internal.base.admission.RefusalTexts;
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import java.io.FileDescriptor;
@@ -88,11 +87,12 @@ public final class BackupCommand extends Subcommand implements Callable<Integer>
             }
             if (target.toString().equals("-")) {
                 // System.out would hide a broken pipe or a full disk.
-                BackupInfo info = DirectoryBackups.copy(data, new FileOutputStream(FileDescriptor.out), console, options);
+                BackupInfo info =
+                        DirectoryBackups.copy(data, new FileOutputStream(FileDescriptor.out), console, options);
                 console.printNote("wrote " + BackupConsole.describe(info));
             } else {
-                console.printResult(
-                        target + " holds " + BackupConsole.describe(DirectoryBackups.copy(data, target, console, options)) + ".");
+                console.printResult(target + " holds "
+                        + BackupConsole.describe(DirectoryBackups.copy(data, target, console, options)) + ".");
             }
             return 0;
         } catch (IOException failed) {

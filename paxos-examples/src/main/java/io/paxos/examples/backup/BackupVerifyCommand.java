@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
-import io.paxos.internal.facade.backup.DirectoryBackups;
-import io.paxos.Backup;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.internal.facade.backup.BackupDetails;
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

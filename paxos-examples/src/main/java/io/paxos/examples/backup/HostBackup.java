@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.backup;
 
-import io.paxos.internal.facade.backup.DirectoryBackups;
-import io.paxos.Backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupOption;
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import io.paxos.internal.host.backup.HostBackupWriter;
 import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.internal.journal.InspectedJournal;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.journal.SegmentedJournal;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

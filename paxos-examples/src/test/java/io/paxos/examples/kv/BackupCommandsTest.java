@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.Internals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.Internals;
 import io.paxos.examples.cli.ParsedOptions;
-import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.journal.InspectedJournal;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.PaxosNode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.HostBuilder;
 import io.paxos.PaxosHost;
+import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
@@ -124,8 +124,7 @@ final class CounterHost {
             case "elections-up-to" ->
                 host.runningGroups().stream()
                         .filter(replica -> replica.number() <= Integer.parseInt(words[1]))
-                        .mapToLong(replica ->
-                                electionsOf(replica.node()))
+                        .mapToLong(replica -> electionsOf(replica.node()))
                         .sum();
             default -> throw new IllegalArgumentException("unknown request " + words[0]);
         };

@@ -5,9 +5,7 @@ import static io.paxos.examples.kv.CounterHost.GROUPS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.transport.netty.client.PaxosClient;
-import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

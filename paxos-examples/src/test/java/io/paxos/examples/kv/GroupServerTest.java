@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.Internals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.Internals;
 import io.paxos.Outcome;
 import io.paxos.ReplicatedLog;
 import io.paxos.examples.kv.redis.OptionParser;
@@ -14,7 +14,6 @@ import io.paxos.examples.kv.store.DiskKvStateMachine;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.RocksLibrary;
-import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.store.rocksdb.RocksMemory;
 import io.paxos.internal.store.rocksdb.RocksStore;
 import io.paxos.model.ClusterId;

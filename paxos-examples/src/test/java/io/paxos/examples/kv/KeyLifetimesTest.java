@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.internal.facade.backup.DirectoryBackups;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import io.paxos.Backup;
 import io.paxos.BackupListener;
 import io.paxos.SkewedClock;
 import io.paxos.examples.kv.node.InProcessKvNode;
+import io.paxos.internal.facade.backup.DirectoryBackups;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;

@@ -84,8 +84,19 @@ final class ReleasedServer {
     static Path compile(Class<?> program, String classPath) throws IOException {
         Path sources = Path.of("src", "test", "java");
         Path classes = Files.createTempDirectory(jar().getParent(), program.getSimpleName());
-        Tools.runJdkTool("javac", "-proc:none", "-parameters", "-encoding", "UTF-8", "-d", classes.toString(), "-cp", classPath,
-                "-sourcepath", sources.toString(), sources.resolve(program.getName().replace('.', '/') + ".java").toString());
+        Tools.runJdkTool(
+                "javac",
+                "-proc:none",
+                "-parameters",
+                "-encoding",
+                "UTF-8",
+                "-d",
+                classes.toString(),
+                "-cp",
+                classPath,
+                "-sourcepath",
+                sources.toString(),
+                sources.resolve(program.getName().replace('.', '/') + ".java").toString());
         return classes;
     }
 

@@ -74,10 +74,7 @@ class TablesUpgradeIT {
     private String releasedClassPath() throws IOException {
         Path classes = root.resolve("classes");
         String classPath = String.join(
-                File.pathSeparator,
-                ReleasedServer.classPath(),
-                classes.toString(),
-                Tools.libraries("jackson"));
+                File.pathSeparator, ReleasedServer.classPath(), classes.toString(), Tools.libraries("jackson"));
         String jackson2 = Stream.of("databind", "core")
                 .map(part -> File.pathSeparator + Path.of("target", "oldest", "jackson-" + part + "-2.15.0.jar"))
                 .collect(Collectors.joining());

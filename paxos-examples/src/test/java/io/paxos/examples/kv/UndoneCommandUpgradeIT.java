@@ -9,7 +9,6 @@ import io.paxos.Outcome;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.typed.Codec;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

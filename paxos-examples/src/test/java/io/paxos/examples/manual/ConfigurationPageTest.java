@@ -13,7 +13,6 @@ import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.Entry;
-import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.transport.InProcessNetwork;
 import io.paxos.transport.netty.NettyTransport;
@@ -171,7 +170,9 @@ class ConfigurationPageTest {
     private static Stream<Method> setters(BuilderSection section) {
         Class<?> type = newBuilder(section).getClass();
         return Arrays.stream(type.getMethods())
-                .filter(method -> method.getReturnType() == type && !method.isAnnotationPresent(Internal.class));
+                .filter(method -> method.getReturnType() == type
+                        && Arrays.stream(method.getParameterTypes())
+                                .noneMatch(each -> each.getName().contains(".internal.")));
     }
 
     private static List<Method> scalarSetters(BuilderSection section) {

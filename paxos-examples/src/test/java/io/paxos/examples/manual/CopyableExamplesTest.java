@@ -11,7 +11,6 @@ import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
 import com.sun.source.util.Trees;
-import io.paxos.model.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,17 +117,15 @@ class CopyableExamplesTest {
 
         private void check(Element used) {
             String name = "";
-            boolean isMarked = false;
             Element outer = used;
             for (; outer != null && !(outer instanceof PackageElement); outer = outer.getEnclosingElement()) {
                 if (trees.getTree(outer) != null) {
                     return; // The example declares it.
                 }
-                isMarked |= outer.getAnnotation(Internal.class) != null;
                 name = outer.getSimpleName() + (name.isEmpty() ? "" : "." + name);
             }
             String home = String.valueOf(outer);
-            if (!name.isEmpty() && home.startsWith("io.paxos") && (isMarked || !exported.contains(home))) {
+            if (!name.isEmpty() && home.startsWith("io.paxos") && !exported.contains(home)) {
                 outsideTheApi.add(name);
             }
         }

@@ -14,7 +14,6 @@ import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.model.PieceMemory;
 import io.paxos.message.Frame;
-import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
@@ -234,7 +233,6 @@ public final class NettyTransport implements Transport, PieceLender {
     }
 
     /** Only the node calls this. */
-    @Internal
     @Override
     public IntFunction<PieceMemory> lendPieces() {
         return pieces.lendPieces();

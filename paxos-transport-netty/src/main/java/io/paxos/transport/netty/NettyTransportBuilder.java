@@ -6,8 +6,7 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
-import io.paxos.internal.base.SettingsAtFault;
-import io.paxos.model.Internal;
+import io.paxos.internal.base.InvalidSettingException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.AddressList;
@@ -152,7 +151,6 @@ public final class NettyTransportBuilder {
     }
 
     /** Enables mutual TLS with credentials that need not be files. */
-    @Internal
     @SuppressWarnings("exports") // for the library's Spring support
     public NettyTransportBuilder tlsFrom(CredentialSource source) {
         tlsSource = source;
@@ -371,14 +369,13 @@ public final class NettyTransportBuilder {
             return null;
         }
         if (tlsSource == null) {
-            throw SettingsAtFault.mark(
-                    new IllegalArgumentException("tlsMode: " + mode + " needs a certificate, a key and CAs; set tls"),
-                    "tlsMode");
+            throw new InvalidSettingException(
+                    "tlsMode: " + mode + " needs a certificate, a key and CAs; set tls", null, "tlsMode");
         }
         try {
             return new TlsSettings(mode, TlsCredentials.load(tlsSource, clock), tlsReloadMillis, clock);
         } catch (IOException unusable) {
-            throw SettingsAtFault.mark(new IllegalArgumentException("tls: " + unusable.getMessage(), unusable), "tls");
+            throw new InvalidSettingException("tls: " + unusable.getMessage(), unusable, "tls");
         }
     }
 

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty;
 
 import io.paxos.build.ExportedApi;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class ExportedApiTest {
@@ -9,5 +10,11 @@ class ExportedApiTest {
     @Test
     void theListHasTheApi() throws Exception {
         ExportedApi.assertListed();
+    }
+
+    @Test
+    void noSignatureNamesAnInternalType() throws IOException, ClassNotFoundException {
+        ExportedApi.assertNoInternalTypeExceptIn(
+                "NettyClientEndpointBuilder", "NettyTransport", "NettyTransportBuilder");
     }
 }

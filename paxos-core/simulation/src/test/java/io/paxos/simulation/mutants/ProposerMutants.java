@@ -109,21 +109,21 @@ final class ProposerMutants {
                                 "the next accept is rejected, which reveals the higher promise"),
                 Mutant.of("half-is-a-quorum", "P24", "exactly half of the voters form a quorum in both phases")
                         .in(QUORUMS, """
-                                public boolean isPhase1Quorum(VoterSet set, int voters) {
-                                    return set.size() * 2 > voters;
+                                public boolean isPhase1Quorum(int count, int voters) {
+                                    return count * 2 > voters;
                                 """, """
-                                public boolean isPhase1Quorum(VoterSet set, int voters) {
-                                    return set.size() * 2 >= voters;
+                                public boolean isPhase1Quorum(int count, int voters) {
+                                    return count * 2 >= voters;
                                 """)
                         .in(QUORUMS, """
-                                public boolean isPhase2Quorum(VoterSet set, int voters) {
-                                    return set.size() * 2 > voters;
+                                public boolean isPhase2Quorum(int count, int voters) {
+                                    return count * 2 > voters;
                                 """, """
-                                public boolean isPhase2Quorum(VoterSet set, int voters) {
-                                    return set.size() * 2 >= voters;
+                                public boolean isPhase2Quorum(int count, int voters) {
+                                    return count * 2 >= voters;
                                 """),
                 Mutant.of("quorums-miss-each-other", "P24", "flexible quorums of the two phases need not intersect")
-                        .in(QUORUMS, "return set.size() >= phase1;", "return set.size() >= Math.max(1, phase1 - 1);"),
+                        .in(QUORUMS, "return count >= phase1;", "return count >= Math.max(1, phase1 - 1);"),
                 Mutant.of("activated-too-early", "S18", "a founding is activated before every member adopted it")
                         .in(
                                 "FoundingAgreement",

@@ -2,7 +2,7 @@
 /**
  * State that all nodes of one JVM share. {@code Pass} lets the groups of a host share wake-ups and flushes.
  * {@code UsedMachines} checks that the application's factories create new state machines.
- * {@code HiddenMember} holds what an API type installs for the library, and {@code Futures} unwraps failures.
+ * {@code Futures} unwraps failures.
  * {@code RunningCheck} holds the times of the check that a thread runs.
  *
  * <p>What must never happen: a deferred action is lost, or two nodes change one state.

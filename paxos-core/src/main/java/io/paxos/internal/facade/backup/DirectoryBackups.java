@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade.backup;
 
-import io.paxos.internal.snapshot.SnapshotMeta;
-import java.time.Instant;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.BackupInfo;
@@ -21,6 +19,7 @@ import io.paxos.internal.node.backup.RestoreWriter;
 import io.paxos.internal.node.backup.RestoredSlots;
 import io.paxos.internal.node.runtime.WallClock;
 import io.paxos.internal.snapshot.SnapshotException;
+import io.paxos.internal.snapshot.SnapshotMeta;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.internal.storage.DirectoryTree;
 import io.paxos.internal.storage.FileStorage;
@@ -33,6 +32,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -60,7 +60,8 @@ public final class DirectoryBackups {
     }
 
     /** Writes a backup with this machine's date to a file. */
-    public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener, BackupOption... options) throws IOException {
+    public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener, BackupOption... options)
+            throws IOException {
         return copy(nodeDirectory, target, listener, WallClock.epochMicros(), options);
     }
 

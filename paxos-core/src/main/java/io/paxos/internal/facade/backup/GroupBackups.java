@@ -20,7 +20,6 @@ import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.internal.journal.SurvivingLog;
 import io.paxos.internal.model.GroupName;
-import io.paxos.internal.node.runtime.WallClock;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.internal.storage.IoFailures;
 import io.paxos.model.NodeId;

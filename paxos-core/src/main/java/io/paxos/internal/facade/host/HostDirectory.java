@@ -2,7 +2,6 @@
 package io.paxos.internal.facade.host;
 
 import io.paxos.NodeStartException;
-import io.paxos.internal.base.SettingsAtFault;
 import io.paxos.internal.host.agent.HostIdentity;
 import io.paxos.internal.host.agent.ReplicaDirectories;
 import io.paxos.internal.host.runtime.FileHostStorage;
@@ -44,10 +43,11 @@ public record HostDirectory(Storage root, Closeable lock, HostIdentity identity,
         FileStorage root = new FileStorage(configuration.directory());
         boolean mayFormat = configuration.formatIfEmpty() || configuration.join();
         if (HostIdentity.read(root) == null && !mayFormat) {
-            throw SettingsAtFault.mark(
-                    new NodeStartException("directory " + root + " holds no host. If the cluster is new, call"
+            throw new NodeStartException(
+                    "directory " + root + " holds no host. If the cluster is new, call"
                             + " formatIfEmpty(true). To add the host to a running cluster, call join(true). If it"
-                            + " ran before, mount its disk, or call join(true) and replace it"),
+                            + " ran before, mount its disk, or call join(true) and replace it",
+                    null,
                     "directory",
                     "formatIfEmpty",
                     "join");

@@ -7,7 +7,6 @@ import io.paxos.Outcome;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
-import io.paxos.internal.base.SettingsAtFault;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.base.jvm.Pass;
@@ -152,11 +151,9 @@ public final class HostRuntime<M extends StateMachine> implements HostPlatform<N
         try {
             return start(configuration, HostDirectory.open(configuration));
         } catch (IOException failed) {
-            throw SettingsAtFault.mark(
-                    new NodeStartException(
-                            "directory " + configuration.directory() + " cannot be opened: "
-                                    + IoFailures.describe(failed),
-                            failed),
+            throw new NodeStartException(
+                    "directory " + configuration.directory() + " cannot be opened: " + IoFailures.describe(failed),
+                    failed,
                     "directory");
         }
     }

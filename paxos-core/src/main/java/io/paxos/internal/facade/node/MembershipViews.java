@@ -3,13 +3,13 @@ package io.paxos.internal.facade.node;
 
 import io.paxos.MemberStatus;
 import io.paxos.MembershipStatus;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.driver.member.MembersView;
 import io.paxos.internal.protocol.MemberProgress;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -6,7 +6,7 @@ import static io.paxos.internal.protocol.PlanMismatch.JOIN_ADVICE;
 import io.paxos.DiskStateMachine;
 import io.paxos.NodeStartException;
 import io.paxos.StateMachine;
-import io.paxos.internal.base.SettingsAtFault;
+import io.paxos.internal.base.InvalidSettingException;
 import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.base.jvm.UsedMachines;
 import io.paxos.internal.group.GroupRules;
@@ -20,7 +20,6 @@ import io.paxos.internal.journal.JournalOptions;
 import io.paxos.internal.journal.SegmentedJournal;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.Founding;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.runtime.NodeComponents;
 import io.paxos.internal.node.runtime.NodeRuntime;
@@ -37,6 +36,7 @@ import io.paxos.internal.storage.Storage;
 import io.paxos.internal.storage.StorageIo;
 import io.paxos.internal.storage.UnusableStateException;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -131,9 +131,7 @@ public final class NodeStarter {
             runtime.start();
             return started;
         } catch (IOException failed) {
-            throw SettingsAtFault.mark(
-                    new NodeStartException("the transport cannot be opened: " + messageOf(failed), failed),
-                    "transport");
+            throw new NodeStartException("the transport cannot be opened: " + messageOf(failed), failed, "transport");
         } catch (UncheckedIOException failed) {
             throw new NodeStartException("the node cannot start: " + failed.getMessage(), failed);
         } finally {
@@ -177,10 +175,9 @@ public final class NodeStarter {
 
     /** Returns the exception for an obstacle to a member's first start. */
     public static IllegalArgumentException firstStartFailure(String obstacle, boolean join, boolean rejoin) {
-        var failure = new IllegalArgumentException(obstacle);
         return join || rejoin
-                ? SettingsAtFault.mark(failure, rejoin ? "rejoin" : "join")
-                : SettingsAtFault.mark(failure, "node", "join");
+                ? new InvalidSettingException(obstacle, null, rejoin ? "rejoin" : "join")
+                : new InvalidSettingException(obstacle, null, "node", "join");
     }
 
     private static StartedLog assemble(
@@ -218,7 +215,7 @@ public final class NodeStarter {
             String reason = String.valueOf(unfit.getMessage());
             throw new NodeStartException(reason, new UnusableStateException(new IOException(reason, unfit)));
         } catch (DivergenceMarker.MarkedStoreException refused) {
-            throw SettingsAtFault.mark(new NodeStartException("directory " + refused.getMessage()), "directory");
+            throw new NodeStartException("directory " + refused.getMessage(), null, "directory");
         } catch (IOException failed) {
             throw new NodeStartException(
                     "the state cannot be restored from directory " + configuration.directory() + ": "
@@ -245,9 +242,10 @@ public final class NodeStarter {
             boolean formatted = SegmentedJournal.isFormatted(storage);
             boolean hasStore = DirectoryProbes.hasStore(directory);
             if (hasStore && !(configuration.stateMachine() instanceof DiskStateMachine)) {
-                throw SettingsAtFault.mark(
-                        new NodeStartException("directory " + directory + " holds a store, but the state machine is in"
-                                + " memory; use a DiskStateMachine, or move the store away"),
+                throw new NodeStartException(
+                        "directory " + directory + " holds a store, but the state machine is in"
+                                + " memory; use a DiskStateMachine, or move the store away",
+                        null,
                         "directory");
             }
             if (!formatted) {
@@ -263,10 +261,8 @@ public final class NodeStarter {
             }
             return journal;
         } catch (IOException failed) {
-            throw SettingsAtFault.mark(
-                    new NodeStartException(
-                            "directory " + directory + " cannot be opened: " + messageOf(failed), failed),
-                    "directory");
+            throw new NodeStartException(
+                    "directory " + directory + " cannot be opened: " + messageOf(failed), failed, "directory");
         } catch (OutOfMemoryError shortage) {
             throw new NodeStartException("the JVM lacks memory for the log: " + shortage.getMessage(), shortage);
         }
@@ -274,10 +270,11 @@ public final class NodeStarter {
 
     private static void checkRole(CheckedConfiguration configuration, DurableState recovered) {
         if (recovered.self().isWitness() != configuration.isWitness()) {
-            throw SettingsAtFault.mark(
-                    new NodeStartException("directory " + configuration.directory() + " belongs to a "
+            throw new NodeStartException(
+                    "directory " + configuration.directory() + " belongs to a "
                             + (configuration.isWitness() ? "full member" : "witness")
-                            + "; a change of role needs a new directory, and member replace"),
+                            + "; a change of role needs a new directory, and member replace",
+                    null,
                     "directory");
         }
     }
@@ -300,13 +297,14 @@ public final class NodeStarter {
         if (result == NodeStart.Preparation.FORMATTED) {
             logFormatted(start.directory(), start.cluster(), start.node());
         } else if (result == NodeStart.Preparation.LACKS_LOG) {
-            throw SettingsAtFault.mark(
-                    new NodeStartException("directory " + configuration.directory() + " holds no log of a node. If it"
+            throw new NodeStartException(
+                    "directory " + configuration.directory() + " holds no log of a node. If it"
                             + " ran before, mount its disk. With autoJoin(true) on all members, an empty node founds a"
                             + " cluster or joins one by itself. Otherwise, only if the cluster is new,"
                             + " call formatIfEmpty(true) on the builder. "
                             + JOIN_ADVICE
-                            + ". Do the same if its disk is lost"),
+                            + ". Do the same if its disk is lost",
+                    null,
                     "autoJoin",
                     "directory",
                     "formatIfEmpty",
@@ -329,17 +327,17 @@ public final class NodeStarter {
     }
 
     private static NodeStartException formatFailure(Path directory, IOException failed) {
-        return SettingsAtFault.mark(
-                new NodeStartException("directory " + directory + " cannot be formatted: " + messageOf(failed), failed),
-                "directory");
+        return new NodeStartException(
+                "directory " + directory + " cannot be formatted: " + messageOf(failed), failed, "directory");
     }
 
     /** The store may be on another disk than the log. Formatting would then hide that the log's disk is missing. */
     private static void requireNoStore(Path directory) throws IOException {
         if (DirectoryProbes.hasStore(directory)) {
-            throw SettingsAtFault.mark(
-                    new NodeStartException("directory " + directory
-                            + " holds a store, but no log; mount the log's disk," + " or move the store away"),
+            throw new NodeStartException(
+                    "directory " + directory + " holds a store, but no log; mount the log's disk,"
+                            + " or move the store away",
+                    null,
                     "directory");
         }
     }

@@ -16,7 +16,6 @@ import io.paxos.internal.base.EventOverflow;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.base.jvm.RunningCheck;
-import io.paxos.internal.model.HeapDemand;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.CapturedState;
 import io.paxos.internal.node.apply.EventOverflowException;
@@ -76,15 +75,12 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
 
     /** Lets the health warn before a snapshot no longer fits into the heap. It is too slow for many groups. */
     void watchHeap(long heapBytesMax) {
-        if (machine instanceof HeapDemand demand) {
-            tasks.include(MonitoredTask.SNAPSHOT, () -> describeShortage(demand.snapshotHeapBytes(), heapBytesMax));
-        }
+        tasks.include(MonitoredTask.SNAPSHOT, () -> describeShortage(machine.snapshotHeapBytes(), heapBytesMax));
     }
 
     @Override
     public boolean hasHeapForSnapshot() {
-        return !(machine instanceof HeapDemand demand)
-                || demand.snapshotHeapBytes() <= Runtime.getRuntime().maxMemory();
+        return machine.snapshotHeapBytes() <= Runtime.getRuntime().maxMemory();
     }
 
     private static List<String> describeShortage(long neededBytes, long heapBytesMax) {

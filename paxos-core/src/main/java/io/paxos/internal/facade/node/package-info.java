@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Implements {@code PaxosNode}. {@code NodeStarter} opens the directory and assembles the node, and {@code RunningNode}
- * serves its calls. The adapters present the application's state machine and listener to the node.
+ * holds its parts. {@code LocalNode} is the handle that users get. The adapters present the application's state machine
+ * and listener to the node.
  *
  * <p>In: calls from any thread. Out: requests to the node's runtime, futures, the status, and reasons for the health.
  *

@@ -6,7 +6,7 @@ import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.ReplicaRecord;
 import io.paxos.internal.message.Claim;
 import io.paxos.internal.model.Ballot;
-import io.paxos.internal.model.Incarnation;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -7,8 +7,8 @@ import static io.paxos.internal.host.placement.PlacementFields.putBallot;
 
 import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.message.Claim;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.storage.Storage;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.io.IOException;

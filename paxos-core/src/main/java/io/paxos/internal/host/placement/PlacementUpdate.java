@@ -3,10 +3,10 @@ package io.paxos.internal.host.placement;
 
 import io.paxos.internal.host.placement.GroupRecord.Phase;
 import io.paxos.internal.model.Founding;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HashSlotRange;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

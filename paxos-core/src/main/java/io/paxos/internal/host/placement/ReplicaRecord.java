@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.placement;
 
-import io.paxos.internal.model.Incarnation;
+import io.paxos.model.Incarnation;
 
 /**
  * One host's replica of a group.

@@ -4,10 +4,10 @@ package io.paxos.internal.host.placement;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Founding;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.Slots;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.util.SortedMap;
 

@@ -3,7 +3,7 @@ package io.paxos.internal.host.relay;
 
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.model.HoldName;
-import io.paxos.internal.model.Incarnation;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import java.util.Map;

@@ -2,9 +2,9 @@
 package io.paxos.internal.node.apply;
 
 import io.paxos.internal.model.Command;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;

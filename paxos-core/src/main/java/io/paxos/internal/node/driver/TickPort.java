@@ -2,13 +2,13 @@
 package io.paxos.internal.node.driver;
 
 import io.paxos.internal.message.Claim;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.protocol.ElectionNeed;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.SlotPace;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.time.Duration;

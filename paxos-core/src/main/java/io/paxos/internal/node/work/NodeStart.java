@@ -7,9 +7,9 @@ import io.paxos.internal.journal.JournalOptions;
 import io.paxos.internal.journal.SegmentedJournal;
 import io.paxos.internal.journal.SharingJournals;
 import io.paxos.internal.model.Founding;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.storage.Storage;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.paxos.build.GoldenFile;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.driver.read.LogAccount;
 import io.paxos.message.MalformedFrameException;
+import io.paxos.model.Incarnation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

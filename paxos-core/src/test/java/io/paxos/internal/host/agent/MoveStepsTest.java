@@ -17,7 +17,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.placement.Report;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.DriverStatus;
@@ -25,6 +24,7 @@ import io.paxos.internal.node.driver.member.MemberReleases;
 import io.paxos.internal.node.driver.member.MembersView;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.protocol.MemberProgress;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;

@@ -4,7 +4,7 @@ package io.paxos.internal.host.agent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.paxos.internal.model.Incarnation;
+import io.paxos.model.Incarnation;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.stream.Stream;

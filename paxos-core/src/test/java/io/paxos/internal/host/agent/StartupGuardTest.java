@@ -11,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.journal.JournalException;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import org.junit.jupiter.api.Test;
 

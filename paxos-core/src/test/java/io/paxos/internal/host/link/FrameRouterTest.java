@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.paxos.internal.message.Message;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import org.junit.jupiter.api.Test;

@@ -20,7 +20,7 @@ import io.paxos.build.GoldenFile;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.CorruptValueException;
 import io.paxos.internal.model.Founding;
-import io.paxos.internal.model.Incarnation;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import java.io.IOException;
 import java.util.Arrays;

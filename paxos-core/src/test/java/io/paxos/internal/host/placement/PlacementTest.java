@@ -21,8 +21,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Founding;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;

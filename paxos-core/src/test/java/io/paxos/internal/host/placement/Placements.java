@@ -3,9 +3,9 @@ package io.paxos.internal.host.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

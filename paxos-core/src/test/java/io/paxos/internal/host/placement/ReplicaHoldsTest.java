@@ -19,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.host.agent.AbandonedHoldWarnings;
 import io.paxos.internal.model.HoldName;
-import io.paxos.internal.model.Incarnation;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.util.Arrays;
 import java.util.List;

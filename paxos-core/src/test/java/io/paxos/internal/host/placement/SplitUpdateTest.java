@@ -20,8 +20,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.GoldenFile;
 import io.paxos.internal.base.GroupRange;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.model.HashSlotRange;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.util.List;

@@ -15,8 +15,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.internal.model.Incarnation;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Command;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipCommands;
 import io.paxos.internal.model.Proposal;
@@ -16,6 +15,7 @@ import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.session.SessionResult;
 import io.paxos.internal.session.SessionTable;
 import io.paxos.model.Entry;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.Value;
 import io.paxos.internal.snapshot.RestoreMark;
 import io.paxos.internal.snapshot.SnapshotCopy;
 import io.paxos.internal.snapshot.SnapshotMeta;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -3,7 +3,6 @@ package io.paxos.internal.node.driver;
 
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.model.FoundingPlan;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
@@ -12,6 +11,7 @@ import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

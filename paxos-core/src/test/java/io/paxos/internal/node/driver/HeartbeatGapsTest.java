@@ -4,7 +4,7 @@ package io.paxos.internal.node.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.model.Ballot;
-import io.paxos.internal.model.Incarnation;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import org.junit.jupiter.api.Test;

@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Batch;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.InstallResult;
 import io.paxos.internal.node.apply.NodeProcesses;
 import io.paxos.internal.node.apply.RestorePoint;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;

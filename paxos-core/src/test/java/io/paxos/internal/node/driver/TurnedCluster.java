@@ -3,13 +3,13 @@ package io.paxos.internal.node.driver;
 
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.FoundingPlan;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -4,12 +4,12 @@ package io.paxos.internal.node.work;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.model.Founding;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.apply.SnapshotContent;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -3,10 +3,10 @@ package io.paxos.internal.protocol.transcript;
 
 import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.protocol.Effects.Envelope;
 import io.paxos.internal.protocol.Replica;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.CommandToken;
 import io.paxos.Outcome;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.tables.state.BatchSender;
 import io.paxos.internal.tables.state.KeySpan;
 import io.paxos.internal.tables.state.RowKeys;
@@ -18,6 +17,7 @@ import io.paxos.internal.tables.state.UpdateBatch;
 import io.paxos.internal.tables.state.UpdateBatchCodec;
 import io.paxos.internal.tables.state.UpdateRecord;
 import io.paxos.model.Entry;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;

@@ -8,7 +8,6 @@ import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.facade.GroupGateways;
 import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.session.SessionTable;
-import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientRight;
@@ -128,7 +127,6 @@ public final class NettyClientEndpointBuilder {
     }
 
     /** Enables TLS with credentials that need not be files. */
-    @Internal
     @SuppressWarnings("exports") // for the library's Spring support
     public NettyClientEndpointBuilder tlsFrom(CredentialSource source) {
         try {

@@ -24,7 +24,6 @@ import io.paxos.internal.node.callback.HeapBudget;
 import io.paxos.internal.node.client.ClientRefusals;
 import io.paxos.internal.node.client.OutcomeQuery;
 import io.paxos.model.HashSlots;
-import io.paxos.model.Internal;
 import io.paxos.model.NodeId;
 import io.paxos.transaction.Transaction;
 import io.paxos.transport.netty.internal.client.Call;
@@ -330,7 +329,6 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
         }
     }
 
-    @Internal
     @Override
     public ReplicatedLog requiringRelease(int release) {
         return new PaxosClient(this, release);

@@ -2,8 +2,9 @@
 package io.paxos.transport.netty.spring;
 
 import io.paxos.NodeStartException;
-import io.paxos.internal.base.SettingsAtFault;
+import io.paxos.internal.base.InvalidSettingException;
 import io.paxos.internal.facade.StartFailures;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -82,7 +83,7 @@ final class PropertyWording {
     /** If settings with properties have caused the failure, names these. Otherwise keeps its stack trace visible. */
     static RuntimeException explain(RuntimeException failed) {
         String message = translate(String.valueOf(failed.getMessage()));
-        String names = SettingsAtFault.of(failed).stream()
+        String names = settingsOf(failed).stream()
                 .filter(PROPERTY_BY_SETTING::containsKey)
                 .map(PROPERTY_BY_SETTING::get)
                 .distinct()
@@ -93,6 +94,13 @@ final class PropertyWording {
         return failed instanceof NodeStartException start && start.needsOperator()
                 ? new LastingStartFailure(explained)
                 : explained;
+    }
+
+    private static List<String> settingsOf(RuntimeException failed) {
+        if (failed instanceof NodeStartException start) {
+            return start.settings();
+        }
+        return failed instanceof InvalidSettingException invalid ? invalid.settings() : List.of();
     }
 
     /** Gives the process the exit code that tells its supervisor to wait for an operator. */

@@ -108,7 +108,8 @@ public final class IntendedChange {
         }
         VoterSet alone = VoterSet.EMPTY.with(0);
         return voters.values().stream().noneMatch(MemberId::isWitness)
-                || !(quorums.isPhase1Quorum(alone, voters.size()) || quorums.isPhase2Quorum(alone, voters.size()));
+                || !(quorums.isPhase1Quorum(alone.size(), voters.size())
+                        || quorums.isPhase2Quorum(alone.size(), voters.size()));
     }
 
     /** Returns the expected membership. Its version rises by 2 if a new voter must be added as a learner first. */

@@ -183,8 +183,8 @@ public final class RunConfig {
         this.leases = withLocalReaders(terms, draws, separateRandom);
         VoterSet alone = VoterSet.EMPTY.with(0);
         boolean allowsWitness = voterCount >= 3
-                && !quorums.isPhase1Quorum(alone, voterCount)
-                && !quorums.isPhase2Quorum(alone, voterCount);
+                && !quorums.isPhase1Quorum(alone.size(), voterCount)
+                && !quorums.isPhase2Quorum(alone.size(), voterCount);
         if (draws.isOn(FaultClass.WITNESS, separateRandom.nextInt(8) == 0) && (overrides.hosts() || allowsWitness)) {
             faults.add(FaultClass.WITNESS);
         }

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Skip;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.internal.storage.StorageFile;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;

@@ -4,11 +4,11 @@ package io.paxos.internal.simulation.comparison;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.model.Ballot;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.Value;
 import io.paxos.internal.simulation.synod.FastMember;
 import io.paxos.internal.simulation.synod.Vote;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -4,11 +4,11 @@ package io.paxos.internal.simulation.fault;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
 import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.HashSet;

@@ -3,9 +3,9 @@ package io.paxos.internal.simulation.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.StateDigest;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.io.IOException;

@@ -2,11 +2,11 @@
 package io.paxos.internal.simulation.synod;
 
 import io.paxos.internal.model.Ballot;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.Value;
 import io.paxos.internal.model.VoterSet;
 import io.paxos.internal.simulation.synod.Effects.Envelope;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -4,10 +4,10 @@ package io.paxos.internal.simulation.world;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.simulation.fault.MembershipScene;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Peer;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.message.Message;
 import io.paxos.internal.model.DurableState;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
@@ -16,6 +15,7 @@ import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.state.DivergenceDetector;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.protocol.MemberProgress;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Peer;

@@ -4,11 +4,11 @@ package io.paxos.internal.node.driver.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.message.Message;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.TurnedCluster;
 import io.paxos.internal.node.driver.TurnedNode;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.paxos.internal.message.Message;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.node.driver.IdealLinkPorts;
 import io.paxos.internal.node.driver.PeerPorts;
@@ -15,6 +14,7 @@ import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.message.Frame;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
 import io.paxos.internal.node.apply.MemberTable;
@@ -28,6 +27,7 @@ import io.paxos.internal.node.driver.state.SnapshotReceiver;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -4,10 +4,10 @@ package io.paxos.internal.node.driver.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.model.Ballot;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.model.Value;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.HoldName;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.DriverOptions;
@@ -17,6 +16,7 @@ import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.node.driver.TurnedCluster;
 import io.paxos.internal.node.driver.WorkerPorts;
 import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.lang.reflect.Proxy;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.HoldName;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.DriverPorts;
@@ -13,6 +12,7 @@ import io.paxos.internal.node.driver.ForcedMark;
 import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.node.driver.WorkerPorts;
 import io.paxos.internal.node.work.VolumeShare;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.lang.reflect.Proxy;

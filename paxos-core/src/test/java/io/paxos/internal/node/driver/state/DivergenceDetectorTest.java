@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
 import io.paxos.internal.message.Message.StateHashes;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipCommands;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.StateDigest;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;

@@ -4,10 +4,10 @@ package io.paxos.internal.node.runtime.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.model.Ballot;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.ReplicaStatus.Role;
 import io.paxos.model.FoundingId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;

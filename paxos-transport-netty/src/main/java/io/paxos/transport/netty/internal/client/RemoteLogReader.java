@@ -8,7 +8,6 @@ import io.paxos.LogReader;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.facade.PageReads;
 import io.paxos.internal.model.HoldName;
-import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.client.route.CallTarget;
@@ -16,7 +15,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link LogReader} of a client. It checks each call, and passes it to {@link RemoteLog}. Thread-safe. */
@@ -24,7 +22,6 @@ public final class RemoteLogReader implements LogReader {
     private final ClientLoop loop;
     private final CallTarget target;
     private final ReaderBinding binding = new ReaderBinding();
-
 
     public RemoteLogReader(ClientLoop loop, CallTarget target) {
         this.loop = loop;

@@ -2,9 +2,9 @@
 package io.paxos.transport.netty.internal.member;
 
 import io.netty.buffer.ByteBuf;
-import io.paxos.internal.model.Incarnation;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.ClusterId;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;

@@ -6,7 +6,7 @@ import io.paxos.MembershipStatus;
 import io.paxos.internal.base.LibraryVersion;
 import io.paxos.internal.base.TextTable;
 import io.paxos.internal.facade.node.DetailedStatus;
-import io.paxos.internal.model.Incarnation;
+import io.paxos.model.Incarnation;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import io.paxos.transport.netty.internal.report.InfoParser;

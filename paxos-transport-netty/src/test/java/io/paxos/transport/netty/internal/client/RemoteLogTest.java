@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.client;
 
-import io.paxos.internal.base.jvm.Futures;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -18,6 +17,7 @@ import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.Entry;
@@ -43,11 +43,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Flow;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -299,7 +296,9 @@ class RemoteLogTest {
     /** Reads until a failure allows no retry. */
     private static Throwable lastingFailureOf(LogReader reader, Position from) {
         while (true) {
-            Throwable failure = reader.read(from, Duration.ofMillis(100)).handle((page, thrown) -> thrown).join();
+            Throwable failure = reader.read(from, Duration.ofMillis(100))
+                    .handle((page, thrown) -> thrown)
+                    .join();
             if (failure != null && !LogReader.canRetry(failure)) {
                 return Futures.causeOf(failure);
             }
@@ -321,7 +320,8 @@ class RemoteLogTest {
                 try {
                     LogPage page = reader.readAndWait(next, Duration.ofSeconds(1));
                     for (Entry entry : page.entries()) {
-                        assertEquals(expected++, ByteBuffer.wrap(entry.command()).getInt());
+                        assertEquals(
+                                expected++, ByteBuffer.wrap(entry.command()).getInt());
                     }
                     next = page.next();
                 } catch (PaxosException failed) {
@@ -353,7 +353,10 @@ class RemoteLogTest {
                             .logReads(true)
                             .start());
             String expected = new OtherLogException(id, node.reader().logId().join()).getMessage();
-            assertEquals(expected, assertInstanceOf(OtherLogException.class, lastingFailureOf(reader, end)).getMessage());
+            assertEquals(
+                    expected,
+                    assertInstanceOf(OtherLogException.class, lastingFailureOf(reader, end))
+                            .getMessage());
             for (CompletableFuture<?> call : List.of(
                     reader.first(),
                     reader.end(),

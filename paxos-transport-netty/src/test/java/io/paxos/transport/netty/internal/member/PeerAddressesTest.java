@@ -6,7 +6,7 @@ import static io.paxos.transport.netty.internal.member.Fixtures.N2;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.paxos.internal.model.Incarnation;
+import io.paxos.model.Incarnation;
 import io.paxos.transport.Peer;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.member.Announcement.SenderStatus;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.internal.model;
+package io.paxos.model;
 
-import io.paxos.model.MemberId;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 
