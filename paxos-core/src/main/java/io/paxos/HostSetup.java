@@ -27,6 +27,7 @@ import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.callback.HeapBudget;
 import io.paxos.internal.node.failure.FailurePolicy;
+import io.paxos.internal.node.runtime.NodeSettings;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
@@ -122,7 +123,6 @@ final class HostSetup implements HostConfiguration.Nodes {
                     "hosts");
         }
         requireConcurrency("snapshotWritersMax", builder.snapshotWritersMax);
-        AllowedRange.require("backlogBytesMax", backlogBytesMax(builder), BACKLOG_BYTES_MIN, 1L << 40);
         CheckedConfiguration replica = NodeSetup.check(template.cluster(cluster)
                 .node(node)
                 .voters(node)
@@ -131,6 +131,8 @@ final class HostSetup implements HostConfiguration.Nodes {
                 .stateMachine(Entry::command)
                 .witness(builder.witness)
                 .witnessDropsLog(false));
+        AllowedRange.require(
+                "backlogBytesMax", backlogBytesMax(builder, replica.settings()), BACKLOG_BYTES_MIN, 1L << 40);
         comparedSettings = NodeSetup.comparedSettings(template, builder.time.check(template.electionTimeoutMin));
         AllowedRange.require("stateBytesMax", builder.stateBytesMax, "bytes", 1, Long.MAX_VALUE);
         AllowedRange.require("meteredGroupsMax", builder.meteredGroupsMax.orElse(0), 0, PlacementSettings.GROUPS_MAX);
@@ -148,19 +150,21 @@ final class HostSetup implements HostConfiguration.Nodes {
                 builder.stateBytes,
                 builder.leaderTasks.size(),
                 template.localReaders,
+                replica.commandBytesMax(),
                 template.submitTimeout,
                 CallbackDispatcher.INLINE.equals(template.completionExecutor) ? null : template.completionExecutor,
                 builder.time.clocks(template.electionTimeoutMin),
-                coreSettings(builder, settings, replica.settings().options().timing()),
+                coreSettings(builder, settings, replica.settings()),
                 this);
     }
 
-    private long backlogBytesMax(HostBuilder<?> builder) {
-        long ofHeap = Math.max(HeapBudget.BYTES_MAX, Math.max(BACKLOG_BYTES_MIN, template.submittedBytesMax));
+    private static long backlogBytesMax(HostBuilder<?> builder, NodeSettings replica) {
+        long ofHeap = Math.max(HeapBudget.BYTES_MAX, Math.max(BACKLOG_BYTES_MIN, replica.submittedBytesMax()));
         return Objects.requireNonNullElse(builder.backlogBytesMax, Math.min(DEFAULT_BACKLOG_BYTES_MAX, ofHeap));
     }
 
-    private HostSettings coreSettings(HostBuilder<?> builder, PlacementSettings settings, Timing timing) {
+    private HostSettings coreSettings(HostBuilder<?> builder, PlacementSettings settings, NodeSettings replica) {
+        Timing timing = replica.options().timing();
         HostLogOptions hostLog = HostLogOptions.of(builder.sharedForce, template.directWrites);
         boolean restoring = builder.restoring;
         var agent = new AgentSettings(
@@ -174,13 +178,13 @@ final class HostSetup implements HostConfiguration.Nodes {
                 timing.electionTimeoutMaxMillis(),
                 RELAY_SESSION_TIMEOUT.toMillis(),
                 template.submittedCommandsMax,
-                (int) Math.min(Integer.MAX_VALUE, template.submittedBytesMax),
+                (int) Math.min(Integer.MAX_VALUE, replica.submittedBytesMax()),
                 Math.min(RELAY_CHUNK_BYTES_MAX, transport.frameBytesMax() / 2));
         return new HostSettings(
                 agent,
                 timing,
                 HostSettings.Crowding.DEFAULT.forProcessors(Runtime.getRuntime().availableProcessors()),
-                backlogBytesMax(builder),
+                backlogBytesMax(builder, replica),
                 builder.snapshotWritersMax,
                 JOURNAL,
                 hostLog,

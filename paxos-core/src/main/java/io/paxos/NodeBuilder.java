@@ -106,20 +106,37 @@ public final class NodeBuilder {
     Duration electionTimeoutMin = Duration.ofMillis(Timing.DEFAULT.electionTimeoutMinMillis());
     Duration electionTimeoutMax = Duration.ofMillis(Timing.DEFAULT.electionTimeoutMaxMillis());
     Duration retransmit = Duration.ofMillis(Timing.DEFAULT.retransmitMillis());
-    int inFlightSlotsMax = ProtocolLimits.DEFAULT.inFlightSlotsMax();
     int batchBytesMax = ProtocolLimits.DEFAULT.batchBytesMax();
     int batchCommandsMax = ProtocolLimits.DEFAULT.batchCommandsMax();
-    long leaderPendingBytesMax = ProtocolLimits.DEFAULT.pendingBytesMax();
-    int pageBytesMax = ProtocolLimits.DEFAULT.pageBytesMax();
     int pageSlotsMax = ProtocolLimits.DEFAULT.pageSlotsMax();
-    int openVotesMax = ProtocolLimits.DEFAULT.openVotesMax();
     int submittedCommandsMax = 16_384;
-    long submittedBytesMax = 16L << 20;
     int readsMax = 65_536;
-    long inboxBytesMax = 64L << 20;
-    long applyBacklogBytesMax = 16L << 20;
-    long journalBacklogBytesMax = 64L << 20;
     Duration diskStopAfter = Duration.ofSeconds(30);
+
+    // Null selects the value of DerivedLimits.
+    @Nullable
+    Integer inFlightSlotsMax;
+
+    @Nullable
+    Long leaderPendingBytesMax;
+
+    @Nullable
+    Integer pageBytesMax;
+
+    @Nullable
+    Integer openVotesMax;
+
+    @Nullable
+    Long submittedBytesMax;
+
+    @Nullable
+    Long inboxBytesMax;
+
+    @Nullable
+    Long applyBacklogBytesMax;
+
+    @Nullable
+    Long journalBacklogBytesMax;
 
     @Nullable
     Long snapshotEveryBytes;
@@ -512,8 +529,7 @@ public final class NodeBuilder {
      * leads, and refuses commands and reads. The directory keeps the role. Default: false.
      *
      * <p>It keeps the log that any full voter lacks. At {@link #logRetainedBytesMax}, or if its disk runs short, the
-     * cluster refuses commands until that voter has caught up or is removed. See {@code docs/one-log/regions.md}. With
-     * a small heap, lower {@link #inboxBytesMax} and {@link #journalBacklogBytesMax} to an eighth of it.
+     * cluster refuses commands until that voter has caught up or is removed. See {@code docs/one-log/regions.md}.
      *
      * <p>A <em>full voter</em> is a voter that has the state. Every quorum must contain one. The witness keeps the log
      * while one of two full voters is down, or two of four. It needs the cluster's name and timeouts, but not
@@ -750,7 +766,10 @@ public final class NodeBuilder {
 
     // ---- limits: the defaults suit most applications ----------------------------------------------------------------
 
-    /** Limits the slots that a leader has in flight. {@link #alpha} limits them too. Default: 64. */
+    /**
+     * Limits the slots that a leader has in flight. {@link #alpha} limits them too. Default: a sixteenth of
+     * {@code alpha}, and at least 64.
+     */
     public NodeBuilder inFlightSlotsMax(int slots) {
         this.inFlightSlotsMax = slots;
         return this;
@@ -758,6 +777,9 @@ public final class NodeBuilder {
 
     /**
      * Limits the size of a slot, and therefore of a command. Default: 1 MiB. Range: 1 KiB to 64 MiB.
+     *
+     * <p>For larger commands, raise only this setting. The node's other limits, the Netty transport and the endpoint
+     * for clients follow it, unless you have set their limits. The heap must exceed eight times the value.
      *
      * <p>Give all members the same value. While the values differ, a node also refuses the commands that exceed the
      * leader's limit. A command that a member has already accepted gets a slot of its own, whatever its size. See
@@ -774,7 +796,10 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Limits the total size of the commands that wait for a slot at the leader. Default: 32 MiB. */
+    /**
+     * Limits the total size of the commands that wait for a slot at the leader. Default: 32 MiB, and at least two
+     * batches.
+     */
     public NodeBuilder leaderPendingBytesMax(long bytes) {
         this.leaderPendingBytesMax = bytes;
         return this;
@@ -782,7 +807,8 @@ public final class NodeBuilder {
 
     /**
      * Limits the size of a page. A page is one message of a long transfer: of votes to a candidate, of chosen values to
-     * a lagging member, or of commands to the leader. Default: 2 MiB. Range: {@link #batchBytesMax} to 128 MiB.
+     * a lagging member, or of commands to the leader. Default: 2 MiB, and at least one batch. Range:
+     * {@link #batchBytesMax} to 128 MiB.
      */
     public NodeBuilder pageBytesMax(int bytes) {
         this.pageBytesMax = bytes;
@@ -797,8 +823,8 @@ public final class NodeBuilder {
 
     /**
      * Limits the votes (accepted proposals) that a node holds for slots after {@link NodeStatus#knownChosen()}. Their
-     * total size is also limited to 128 full batches. At either limit, the node casts no further votes. Default: 8,192.
-     * Minimum: twice {@link #alpha}.
+     * total size is also limited to 128 full batches. At either limit, the node casts no further votes. Default: eight
+     * times {@link #alpha}, and at least 8,192. Minimum: twice {@code alpha}.
      */
     public NodeBuilder openVotesMax(int votes) {
         this.openVotesMax = votes;
@@ -811,7 +837,10 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Limits the total size of local commands in flight. The node refuses more as overload. Default: 16 MiB. */
+    /**
+     * Limits the total size of local commands in flight. The node refuses more as overload. Default: 16 MiB, and at
+     * least two batches.
+     */
     public NodeBuilder submittedBytesMax(long bytes) {
         this.submittedBytesMax = bytes;
         return this;
@@ -826,7 +855,10 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Limits the total size of received frames that wait to be processed. The node drops more. Default: 64 MiB. */
+    /**
+     * Limits the total size of received frames that wait to be processed. The node drops more. Default: an eighth of
+     * the heap, from 4 to 64 MiB, and at least two pages.
+     */
     public NodeBuilder inboxBytesMax(long bytes) {
         this.inboxBytesMax = bytes;
         return this;
@@ -834,7 +866,7 @@ public final class NodeBuilder {
 
     /**
      * Limits the total size of chosen values that wait in memory for the state machine. The node reads further values
-     * from the log later. Default: 16 MiB.
+     * from the log later. Default: 1/32 of the heap, from 1 to 16 MiB, and at least two batches.
      */
     public NodeBuilder applyBacklogBytesMax(long bytes) {
         this.applyBacklogBytesMax = bytes;
@@ -843,7 +875,7 @@ public final class NodeBuilder {
 
     /**
      * Limits the total size of records that wait for the disk. Above the limit, the node drops frames that carry
-     * values. Default: 64 MiB.
+     * values. Default: an eighth of the heap, from 4 to 64 MiB, and at least two batches.
      */
     public NodeBuilder journalBacklogBytesMax(long bytes) {
         this.journalBacklogBytesMax = bytes;

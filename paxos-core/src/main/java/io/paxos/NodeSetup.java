@@ -9,6 +9,7 @@ import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.InvalidSettingException;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.node.CheckedConfiguration;
+import io.paxos.internal.facade.node.DerivedLimits;
 import io.paxos.internal.facade.node.DirectoryProbes;
 import io.paxos.internal.facade.node.MemberChecks;
 import io.paxos.internal.facade.node.NodeStarter;
@@ -86,20 +87,34 @@ final class NodeSetup {
         Timing timing = InvalidSettingException.checking("electionTimeout", () -> timing(builder));
         TimeSettings time = builder.time.check(builder.electionTimeoutMin);
         Supplier<CommitClock> commitClocks = builder.time.clocks(builder.electionTimeoutMin);
-        ProtocolLimits limits = limits(builder);
+        var derived = new DerivedLimits(
+                builder.batchBytesMax, builder.alpha, Runtime.getRuntime().maxMemory());
+        ProtocolLimits limits = limits(builder, derived);
         requirePageFitsFrame(limits, transport.frameBytesMax());
         int submittedCommandsMax =
                 (int) AllowedRange.require("submittedCommandsMax", builder.submittedCommandsMax, 1, 1 << 20);
         long submittedBytesMax = requireBufferSize(
-                "submittedBytesMax", builder.submittedBytesMax, "batchBytesMax", limits.batchBytesMax());
+                "submittedBytesMax",
+                Objects.requireNonNullElse(builder.submittedBytesMax, derived.submittedBytesMax()),
+                "batchBytesMax",
+                limits.batchBytesMax());
         int readsMax = (int) AllowedRange.require("readsMax", builder.readsMax, 1, 1 << 24);
         LeaseTerms leases = leases(builder, timing);
-        long inboxBytesMax =
-                requireBufferSize("inboxBytesMax", builder.inboxBytesMax, "pageBytesMax", limits.pageBytesMax());
+        long inboxBytesMax = requireBufferSize(
+                "inboxBytesMax",
+                Objects.requireNonNullElse(builder.inboxBytesMax, derived.inboxBytesMax(limits.pageBytesMax())),
+                "pageBytesMax",
+                limits.pageBytesMax());
         long applyBacklogBytesMax = requireBufferSize(
-                "applyBacklogBytesMax", builder.applyBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
+                "applyBacklogBytesMax",
+                Objects.requireNonNullElse(builder.applyBacklogBytesMax, derived.applyBacklogBytesMax()),
+                "batchBytesMax",
+                limits.batchBytesMax());
         long journalBacklogBytesMax = requireBufferSize(
-                "journalBacklogBytesMax", builder.journalBacklogBytesMax, "batchBytesMax", limits.batchBytesMax());
+                "journalBacklogBytesMax",
+                Objects.requireNonNullElse(builder.journalBacklogBytesMax, derived.journalBacklogBytesMax()),
+                "batchBytesMax",
+                limits.batchBytesMax());
         DiskTimeouts diskTimeouts = diskTimeouts(builder, timing);
         int snapshotWritePercentMax =
                 (int) AllowedRange.require("snapshotWritePercentMax", builder.snapshotWritePercentMax, 1, 100);
@@ -255,23 +270,28 @@ final class NodeSetup {
     }
 
     /** Checks the limits that depend on each other first, so that the messages name both settings. */
-    private static ProtocolLimits limits(NodeBuilder builder) {
+    private static ProtocolLimits limits(NodeBuilder builder, DerivedLimits derived) {
         long batchBytes = AllowedRange.require("batchBytesMax", builder.batchBytesMax, 1_024, 64 << 20);
-        long inFlightSlots = AllowedRange.require("inFlightSlotsMax", builder.inFlightSlotsMax, 1, 65_536);
-        requireAtLeast("pageBytesMax", builder.pageBytesMax, "batchBytesMax", batchBytes);
-        requireBufferSize("leaderPendingBytesMax", builder.leaderPendingBytesMax, "batchBytesMax", batchBytes);
-        requireAtLeast("openVotesMax", builder.openVotesMax, "inFlightSlotsMax", inFlightSlots);
+        int inFlightSlotsMax = Objects.requireNonNullElse(builder.inFlightSlotsMax, derived.inFlightSlotsMax());
+        int pageBytesMax = Objects.requireNonNullElse(builder.pageBytesMax, derived.pageBytesMax());
+        long leaderPendingBytesMax =
+                Objects.requireNonNullElse(builder.leaderPendingBytesMax, derived.leaderPendingBytesMax());
+        int openVotesMax = Objects.requireNonNullElse(builder.openVotesMax, derived.openVotesMax(inFlightSlotsMax));
+        long inFlightSlots = AllowedRange.require("inFlightSlotsMax", inFlightSlotsMax, 1, 65_536);
+        requireAtLeast("pageBytesMax", pageBytesMax, "batchBytesMax", batchBytes);
+        requireBufferSize("leaderPendingBytesMax", leaderPendingBytesMax, "batchBytesMax", batchBytes);
+        requireAtLeast("openVotesMax", openVotesMax, "inFlightSlotsMax", inFlightSlots);
         // A leader may have alpha undecided slots. After a change of leader, a node may hold votes for the slots of
         // both the old and the new leader.
-        requireAtLeast("openVotesMax", builder.openVotesMax, "twice alpha", 2L * builder.alpha);
+        requireAtLeast("openVotesMax", openVotesMax, "twice alpha", 2L * builder.alpha);
         return new ProtocolLimits(
-                builder.inFlightSlotsMax,
+                inFlightSlotsMax,
                 builder.batchBytesMax,
                 builder.batchCommandsMax,
-                builder.leaderPendingBytesMax,
-                builder.pageBytesMax,
+                leaderPendingBytesMax,
+                pageBytesMax,
                 builder.pageSlotsMax,
-                builder.openVotesMax);
+                openVotesMax);
     }
 
     private static LeaseTerms leases(NodeBuilder builder, Timing timing) {
@@ -309,7 +329,12 @@ final class NodeSetup {
     private static void requirePageFitsFrame(ProtocolLimits limits, int frameBytesMax) {
         long bytesMax = frameBytesMax - FRAME_OVERHEAD_BYTES - (long) SLOT_OVERHEAD_BYTES * limits.pageSlotsMax();
         long slotsMax = ((long) frameBytesMax - FRAME_OVERHEAD_BYTES - limits.batchBytesMax()) / SLOT_OVERHEAD_BYTES;
-        if (slotsMax >= 1 && limits.pageSlotsMax() > slotsMax) {
+        if (slotsMax < 1) {
+            throw new IllegalArgumentException("batchBytesMax: " + limits.batchBytesMax()
+                    + " does not fit into the transport's frames of up to " + frameBytesMax
+                    + " bytes. Raise its frameBytesMax, or -Xmx if the transport has no such setting");
+        }
+        if (limits.pageSlotsMax() > slotsMax) {
             throw new IllegalArgumentException("pageSlotsMax: " + limits.pageSlotsMax()
                     + " is outside the allowed range 1.." + slotsMax + ", since the transport carries frames of up to "
                     + frameBytesMax + " bytes (its frameBytesMax), and batchBytesMax is " + limits.batchBytesMax());

@@ -94,7 +94,7 @@ class NodeBuilderTest {
                         builder -> builder.retransmit(Duration.ZERO),
                         "retransmit: PT0S is outside the allowed range PT0.001S..PT1H"),
                 mistake(
-                        builder -> builder.batchBytesMax(3 << 20),
+                        builder -> builder.batchBytesMax(3 << 20).pageBytesMax(2 << 20),
                         "pageBytesMax: 2097152 must be at least batchBytesMax, which is 3145728"),
                 mistake(
                         builder -> builder.leaderPendingBytesMax(5),
@@ -149,10 +149,12 @@ class NodeBuilderTest {
                 "pageBytesMax: 4194304 is outside the allowed range 1..4124672, since the transport carries frames of"
                         + " up to"
                         + " 4194304 bytes (its frameBytesMax), and pageSlotsMax is 1024",
-                assertThrows(
-                                IllegalArgumentException.class,
-                                () -> Internals.check(
-                                        builder.batchBytesMax(4 << 20).pageBytesMax(4 << 20)))
+                assertThrows(IllegalArgumentException.class, () -> Internals.check(builder.pageBytesMax(4 << 20)))
+                        .getMessage());
+        assertEquals(
+                "batchBytesMax: 4194304 does not fit into the transport's frames of up to 4194304 bytes. Raise its"
+                        + " frameBytesMax, or -Xmx if the transport has no such setting",
+                assertThrows(IllegalArgumentException.class, () -> Internals.check(builder.batchBytesMax(4 << 20)))
                         .getMessage());
     }
 
@@ -168,7 +170,7 @@ class NodeBuilderTest {
                         .getMessage());
     }
 
-    /** A transport with the default frame limit of {@code NettyTransport}. */
+    /** A transport with frames of 4 MiB. */
     private static final class Narrow implements Transport {
         @Override
         public void start(Introduction self, Receiver receiver) {}

@@ -29,6 +29,11 @@ public interface GroupGateways extends HostGateway {
     /** Returns the gateway of group 0, which identifies the cluster. It accepts no commands of clients. */
     SessionGateway placement();
 
+    /** Returns the size of the largest command that the groups accept. A single group can have another limit. */
+    default int commandBytesMax() {
+        return placement().commandBytesMax();
+    }
+
     ClusterLayout layout();
 
     /** Returns a layout with all changes that were complete before the call. Fails if group 0 has no quorum. */

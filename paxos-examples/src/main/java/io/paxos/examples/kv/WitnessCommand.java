@@ -54,8 +54,6 @@ import picocli.CommandLine.Spec;
             "                   --data /var/lib/paxos-witness"
         })
 final class WitnessCommand implements Callable<Integer> {
-    private static final long QUEUE_BYTES_MIN = 4 << 20;
-    private static final long QUEUE_BYTES_MAX = 64 << 20;
 
     @Option(names = "--id", required = true, paramLabel = "ID")
     private NodeId id = NodeId.NONE;
@@ -150,19 +148,8 @@ final class WitnessCommand implements Callable<Integer> {
         return members;
     }
 
-    /** The default queues alone would exceed a small heap, once the witness catches up on a long log. */
     private NodeBuilder applyLimits(NodeBuilder builder) {
-        return protocol.applyTo(builder)
-                .logRetainedBytesMax(logBytesMax)
-                .witnessDropsLog(dropsLog)
-                .inboxBytesMax(queueBytes())
-                .journalBacklogBytesMax(queueBytes())
-                .applyBacklogBytesMax(queueBytes() / 4);
-    }
-
-    private static long queueBytes() {
-        return Math.max(
-                QUEUE_BYTES_MIN, Math.min(QUEUE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8));
+        return protocol.applyTo(builder).logRetainedBytesMax(logBytesMax).witnessDropsLog(dropsLog);
     }
 
     private PaxosNode startNode(ClusterOption members, NettyTransport transport) {
@@ -193,7 +180,6 @@ final class WitnessCommand implements Callable<Integer> {
                 .join(join)
                 .witness(true)
                 .transport(transport)
-                .backlogBytesMax(4 * queueBytes())
                 .eachReplica(replica -> applyLimits(replica));
         founding.zonesOf(members).forEach(builder::zone);
         time.applyTo(builder);

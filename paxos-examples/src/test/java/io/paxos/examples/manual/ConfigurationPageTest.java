@@ -22,6 +22,9 @@ import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
+import io.paxos.transport.netty.internal.client.ClientSettings;
+import io.paxos.transport.netty.internal.endpoint.EndpointLimits;
+import io.paxos.transport.netty.internal.member.TransportLimits;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -39,6 +42,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -100,6 +104,12 @@ class ConfigurationPageTest {
             } else if (setter.getName().equals("sendBufferBytes")) { // Any argument fixes the size.
                 assertEquals("follows the link", listed);
                 assertTrue(before.contains("sendBufferBytes=262144, sendBufferBytesMax=16777216"), before);
+            } else if (builder instanceof NettyTransportBuilder transport
+                    && setter.getName().equals("frameBytesMax")) {
+                assertEquals("follows the heap", listed);
+                try (NettyTransport built = transport.build()) {
+                    assertEquals(Math.min(65 << 20, Runtime.getRuntime().maxMemory() / 8), built.frameBytesMax());
+                }
             } else if (setter.getName().equals("clockErrorMax")) { // Any argument declares an error.
                 assertEquals("none", listed);
             } else if (setter.getName().equals("groups")) {
@@ -116,6 +126,20 @@ class ConfigurationPageTest {
                 assertEquals(before, stateOf(builder), "default of " + setter.getName());
             }
         }
+    }
+
+    /** The builders hold no value for these settings, because they derive one later. */
+    @Test
+    void theDerivedDefaultsOfTheNetworkAreListed() {
+        int batchBytes = 1 << 20;
+        assertListed(TransportLimits.defaultBudgetBytes(batchBytes), BuilderSection.TRANSPORT, "peerBudgetBytesMax");
+        assertListed(EndpointLimits.defaultFrameBytesMax(batchBytes, null), BuilderSection.ENDPOINT, "frameBytesMax");
+        assertListed(EndpointLimits.defaultCommandBytesMax(batchBytes), BuilderSection.ENDPOINT, "commandBytesMax");
+        assertListed(ClientSettings.DEFAULT_COMMAND_BYTES_MAX, BuilderSection.CLIENT, "inFlightBytesMax");
+    }
+
+    private static void assertListed(long bytes, BuilderSection section, String setting) {
+        assertEquals(bytes, parse(rows(section).get(setting).defaultValue()), setting);
     }
 
     @ParameterizedTest
@@ -214,6 +238,9 @@ class ConfigurationPageTest {
                 SessionGateway.class.getClassLoader(),
                 new Class<?>[] {SessionGateway.class},
                 (proxy, method, arguments) -> {
+                    if (method.getName().equals("commandBytesMax")) { // The defaults follow from it.
+                        return 1 << 20;
+                    }
                     throw new AssertionError("the endpoint accepted its settings");
                 });
     }

@@ -289,7 +289,7 @@ public final class NettyTransport implements Transport, PieceLender {
 
     @Override
     public int frameBytesMax() {
-        return settings.limits().frameBytesMax();
+        return settings.carriedBytesMax();
     }
 
     @Override

@@ -42,7 +42,7 @@ public final class NettyTransportBuilder {
     private @Nullable Integer frameBytesMax;
     private int sendBufferBytes = TransportLimits.DEFAULT.sendBufferBytes();
     private int sendBufferBytesMax = TransportLimits.DEFAULT.sendBufferBytesMax();
-    private long peerBudgetBytesMax = TransportLimits.DEFAULT.peerBudgetBytesMax();
+    private @Nullable Long peerBudgetBytesMax;
     private int unidentifiedConnectionsMax = TransportLimits.DEFAULT.unidentifiedConnectionsMax();
     private int ioThreads = TransportLimits.DEFAULT.ioThreads();
     private int connectTimeoutMillis = TransportLimits.DEFAULT.connectTimeoutMillis();
@@ -179,12 +179,13 @@ public final class NettyTransportBuilder {
     }
 
     /**
-     * Sets the maximum frame size. Range: 4 KiB to 256 MiB. Default: 4 MiB. A connection uses the smaller limit of its
+     * Sets the maximum frame size. Range: 4 KiB to 256 MiB. A connection uses the smaller limit of its
      * two ends. A frame must hold the protocol's largest page (a run of log entries sent as one message) and one
      * command batch.
      *
-     * <p>Without this call, the transport also carries the larger slots of a member that has or had higher limits,
-     * up to an eighth of the heap. With it, no frame exceeds the value, and the health reports a slot that is larger.
+     * <p>Without this call, the limit is an eighth of the heap, from 4 to 65 MiB. So the transport carries the slots of
+     * any {@code batchBytesMax}, also those of another member.
+     * With it, no frame exceeds the value, and the health reports a slot that is larger.
      */
     public NettyTransportBuilder frameBytesMax(int bytes) {
         frameBytesMax = bytes;
@@ -193,8 +194,11 @@ public final class NettyTransportBuilder {
 
     /**
      * Sets the maximum number of outgoing bytes per peer that the operating system has not accepted yet. The transport
-     * drops further frames. Minimum: {@link #frameBytesMax} plus 64 KiB. Default: 16 MiB. The last 64 KiB are reserved
-     * for small, urgent frames.
+     * drops further frames. Minimum: {@link #frameBytesMax} plus 64 KiB. The last 64 KiB are reserved for small, urgent
+     * frames.
+     *
+     * <p>The default is 16 MiB. After a frame above 4 MiB, it holds 16 such frames, or an eighth of the heap if that is
+     * less. It always holds two.
      */
     public NettyTransportBuilder peerBudgetBytesMax(long bytes) {
         peerBudgetBytesMax = bytes;
@@ -333,9 +337,11 @@ public final class NettyTransportBuilder {
      */
     public NettyTransport build() {
         checkArgument(bind != null || !peers.isEmpty(), "bind: missing; set bind, or include this node in the peers");
+        int frameBytes = Objects.requireNonNullElse(frameBytesMax, TransportLimits.DEFAULT.frameBytesMax());
         TransportLimits limits = new TransportLimits(
-                frameBytesMax != null ? frameBytesMax : TransportLimits.DEFAULT.frameBytesMax(),
-                peerBudgetBytesMax,
+                frameBytes,
+                Objects.requireNonNullElse(peerBudgetBytesMax, TransportLimits.defaultBudgetBytes(frameBytes)),
+                peerBudgetBytesMax == null,
                 sendBufferBytes,
                 sendBufferBytesMax,
                 unidentifiedConnectionsMax,

@@ -35,6 +35,11 @@ public record HostClientGateway(RunningHost<?> host) implements GroupGateways {
     }
 
     @Override
+    public int commandBytesMax() {
+        return host.runtime.configuration.commandBytesMax();
+    }
+
+    @Override
     public SessionGateway placement() {
         return host.runtime.placementNode.gateway;
     }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The checked settings of a {@code HostBuilder}.
  *
+ * @param commandBytesMax the limit of a command, with the settings that {@code eachReplica} gives to group 0
  * @param relayExecutor completes the relay's futures. They never run inline, because all groups would wait
  * @param commitClocks creates the clock of a start
  */
@@ -42,6 +43,7 @@ public record HostConfiguration<M extends StateMachine>(
         @Nullable ToLongFunction<? super M> stateBytes,
         int leaderTaskCount,
         List<NodeId> localReaders,
+        int commandBytesMax,
         Duration submitTimeout,
         @Nullable Executor relayExecutor,
         Supplier<CommitClock> commitClocks,

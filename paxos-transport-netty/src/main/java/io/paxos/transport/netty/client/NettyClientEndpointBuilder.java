@@ -57,9 +57,9 @@ public final class NettyClientEndpointBuilder {
     private int connectionsMax = EndpointLimits.DEFAULT.connectionsMax();
     private int sessionsMax = EndpointLimits.DEFAULT.sessionsMax();
     private int commandsMax = EndpointLimits.DEFAULT.commandsMax();
-    private int commandBytesMax = EndpointLimits.DEFAULT.commandBytesMax();
+    private @Nullable Integer commandBytesMax;
     private int readsMax = EndpointLimits.DEFAULT.readsMax();
-    private int frameBytesMax = EndpointLimits.DEFAULT.frameBytesMax();
+    private @Nullable Integer frameBytesMax;
     private @Nullable Integer answerBytesMax;
     private long bufferBytesMax = EndpointLimits.DEFAULT.bufferBytesMax();
     private int helloTimeoutMillis = EndpointLimits.DEFAULT.helloTimeoutMillis();
@@ -233,7 +233,7 @@ public final class NettyClientEndpointBuilder {
 
     /**
      * Sets how many payload bytes a connection may have in flight before the endpoint stops reading from it. Range: 1
-     * byte to 1 GiB. Default: 16 MiB.
+     * byte to 1 GiB. Default: 16 MiB, and at least two commands of the node's largest size.
      */
     public NettyClientEndpointBuilder commandBytesMax(int bytes) {
         commandBytesMax = bytes;
@@ -251,7 +251,7 @@ public final class NettyClientEndpointBuilder {
 
     /**
      * Sets the maximum length of a frame from a client. Each command and query must fit into one frame. Range: 4 KiB to
-     * 256 MiB. Default: 4 MiB.
+     * 256 MiB. Default: 4 MiB, and at least the node's largest command.
      */
     public NettyClientEndpointBuilder frameBytesMax(int bytes) {
         frameBytesMax = bytes;
@@ -337,14 +337,18 @@ public final class NettyClientEndpointBuilder {
             throw new IllegalArgumentException(
                     "guard: a node has no groups; omit the GroupGuard, or call gateways(host.clients())");
         }
+        int largestCommandBytes = host == null ? node.commandBytesMax() : host.commandBytesMax();
+        int frameBytes = frameBytesMax != null
+                ? frameBytesMax
+                : EndpointLimits.defaultFrameBytesMax(largestCommandBytes, answerBytesMax);
         EndpointLimits limits = new EndpointLimits(
                 connectionsMax,
                 sessionsMax,
                 commandsMax,
-                commandBytesMax,
+                commandBytesMax != null ? commandBytesMax : EndpointLimits.defaultCommandBytesMax(largestCommandBytes),
                 readsMax,
-                frameBytesMax,
-                answerBytesMax != null ? answerBytesMax : EndpointLimits.defaultAnswerBytesMax(frameBytesMax),
+                frameBytes,
+                answerBytesMax != null ? answerBytesMax : EndpointLimits.defaultAnswerBytesMax(frameBytes),
                 helloTimeoutMillis,
                 ioThreads,
                 bufferBytesMax);

@@ -348,7 +348,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     }
 
     private @Nullable Outcome immediateRefusal(byte[] command) {
-        if (command.length > settings.commandBytesMax()) {
+        if (settings.refusesLargerCommands() && command.length > settings.commandBytesMax()) {
             return PublicOutcomes.of(
                     ClientRefusals.tooLarge(command.length, settings.commandBytesMax(), "inFlightBytesMax"), null);
         }

@@ -50,7 +50,7 @@ public final class PaxosClientBuilder {
     private @Nullable KeyFunctions keys;
     private ToIntFunction<byte[]> requiredRelease = command -> 0;
     private int inFlightCommandsMax = 4_096;
-    private int inFlightBytesMax = 16 << 20;
+    private @Nullable Integer inFlightBytesMax;
     private int inFlightReadsMax = 4_096;
     private int frameBytesMax = 4 << 20;
     private Duration timeout = Duration.ofSeconds(10);
@@ -218,7 +218,7 @@ public final class PaxosClientBuilder {
 
     /**
      * Sets the maximum total size of commands without an outcome. This also limits a single command. Range: 1 byte to 1
-     * GiB. Default: 16 MiB.
+     * GiB. Without this call, the limit is 16 MiB, and a larger command may be in flight alone.
      */
     public PaxosClientBuilder inFlightBytesMax(int bytes) {
         inFlightBytesMax = bytes;
@@ -368,7 +368,8 @@ public final class PaxosClientBuilder {
                 keys,
                 requiredRelease,
                 inFlightCommandsMax,
-                inFlightBytesMax,
+                inFlightBytesMax != null ? inFlightBytesMax : ClientSettings.DEFAULT_COMMAND_BYTES_MAX,
+                inFlightBytesMax != null,
                 inFlightReadsMax,
                 frameBytesMax,
                 SettingRange.requireMillis("timeout", timeout, Duration.ofMillis(1), DAY),

@@ -570,6 +570,26 @@ class PaxosAutoConfigurationTest extends SpringFixture {
     }
 
     @Test
+    void aLargerBatchAloneLetsARemoteClientSendLargerCommands() {
+        int port = Ports.free();
+        properties.put("paxos.client-port", String.valueOf(port));
+        context.registerBean(StateMachine.class, () -> entry -> new byte[] {(byte) (entry.command().length >> 20)});
+        context.registerBean(PaxosCustomizer.class, () -> new PaxosCustomizer() {
+            @Override
+            public void node(NodeBuilder node) {
+                node.batchBytesMax(17 << 20);
+            }
+        });
+        start();
+        context.getBean(PaxosServer.class).awaitReady(TIMEOUT);
+
+        try (PaxosClient client =
+                PaxosClient.builder().address("127.0.0.1", port).connect()) {
+            assertEquals(16, client.submitAndWait(new byte[16 << 20], TIMEOUT)[0]);
+        }
+    }
+
+    @Test
     void hostRefusesAnEmptyDirectoryWithoutFormat() {
         properties.remove("paxos.format");
         properties.put("paxos.groups", "2");

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param executor null to use the client's own threads
  * @param keys null unless the client finds the group of a call by itself
  * @param commandBytesMax maximum total size of the commands in flight; the builder's {@code inFlightBytesMax}
+ * @param refusesLargerCommands whether that also limits a single command. Otherwise only the node limits it
  * @param time shared by all connections of the client
  */
 public record ClientSettings(
@@ -45,6 +46,7 @@ public record ClientSettings(
         ToIntFunction<byte[]> requiredRelease,
         int commandsMax,
         int commandBytesMax,
+        boolean refusesLargerCommands,
         int readsMax,
         int frameBytesMax,
         long timeoutMillis,
@@ -56,6 +58,8 @@ public record ClientSettings(
         int retryMillisMax,
         int retriesPerSecond,
         SeenTime time) {
+
+    public static final int DEFAULT_COMMAND_BYTES_MAX = 16 << 20;
 
     /** The retries that each answer adds to the {@link RetryBudget}: five answers allow one more retry. */
     private static final double RETRIES_PER_ANSWER = 0.2;

@@ -9,6 +9,10 @@ import java.util.concurrent.TimeUnit;
 public final class InFlightLimiter {
     private final Semaphore commands;
     private final Semaphore commandBytes;
+
+    /** A larger command reserves only this much, so it is in flight alone. */
+    private final int commandBytesMax;
+
     private final Permits reads;
 
     /** The bytes of commands that the limiters of all groups of a client share. */
@@ -41,13 +45,15 @@ public final class InFlightLimiter {
 
     private InFlightLimiter(ClientSettings settings, Semaphore sharedBytes) {
         this.sharedBytes = sharedBytes;
+        this.commandBytesMax = settings.commandBytesMax();
         this.commands = new Semaphore(settings.commandsMax());
         this.commandBytes = new Semaphore(settings.commandBytesMax());
         this.reads = new Permits(settings.readsMax());
     }
 
     /** Reserves capacity for a command. Returns false if there is none. */
-    public boolean reserveCommand(int bytes) {
+    public boolean reserveCommand(int length) {
+        int bytes = Math.min(length, commandBytesMax);
         if (!commands.tryAcquire()) {
             return false;
         }
@@ -63,7 +69,8 @@ public final class InFlightLimiter {
     }
 
     /** Waits for capacity for a command, and reserves it. Returns false after the timeout. */
-    public boolean reserveCommand(int bytes, long nanos) throws InterruptedException {
+    public boolean reserveCommand(int length, long nanos) throws InterruptedException {
+        int bytes = Math.min(length, commandBytesMax);
         long deadline = System.nanoTime() + nanos;
         if (!reserveOfGroup(bytes, nanos, deadline)) {
             return false;
@@ -95,7 +102,8 @@ public final class InFlightLimiter {
     }
 
     /** Releases the capacity of a command. */
-    public void releaseCommand(int bytes) {
+    public void releaseCommand(int length) {
+        int bytes = Math.min(length, commandBytesMax);
         sharedBytes.release(bytes);
         releaseOfGroup(bytes);
     }

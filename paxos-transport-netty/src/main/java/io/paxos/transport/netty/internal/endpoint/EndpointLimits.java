@@ -3,6 +3,8 @@ package io.paxos.transport.netty.internal.endpoint;
 
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.transport.netty.internal.wire.ClientCodec;
+import io.paxos.transport.netty.internal.wire.FramePacker;
+import org.jspecify.annotations.Nullable;
 
 /** The checked limits and timeouts of an endpoint. {@code NettyClientEndpointBuilder} documents them. */
 public record EndpointLimits(
@@ -61,10 +63,24 @@ public record EndpointLimits(
         return Math.max(256, Math.min(connectionsMax, 4_096));
     }
 
+    /**
+     * Returns a limit that fits a command of this size.
+     *
+     * @param answerBytesMax the application's setting, which no frame may exceed; or null
+     */
+    public static int defaultFrameBytesMax(int commandBytes, @Nullable Integer answerBytesMax) {
+        int needed = FramePacker.frameBytesOfCommand(commandBytes);
+        return Math.max(DEFAULT.frameBytesMax(), answerBytesMax == null ? needed : Math.min(needed, answerBytesMax));
+    }
+
+    public static int defaultCommandBytesMax(int commandBytes) {
+        return Math.max(DEFAULT.commandBytesMax(), 2 * commandBytes);
+    }
+
     /** Unread answers wait in direct memory, whose default limit is the size of the heap. */
     public static int defaultAnswerBytesMax(int frameBytesMax) {
-        return (int) Math.min(
-                DEFAULT.answerBytesMax(),
-                Math.max(frameBytesMax, Runtime.getRuntime().maxMemory() / 2));
+        return (int) Math.max(
+                frameBytesMax,
+                Math.min(DEFAULT.answerBytesMax(), Runtime.getRuntime().maxMemory() / 2));
     }
 }

@@ -87,8 +87,10 @@ public final class OutboundLink implements PeerConnector.Listener {
     /** The {@linkplain ControlFrame.Hello hello} from the peer's inbound connection. Null while none is open. */
     private volatile @Nullable HandshakeInfo inbound;
 
-    // Belongs to the thread that runs the core.
+    // These belong to the thread that runs the core. The budget follows the largest frame so far.
     private List<Outgoing> unflushed = new ArrayList<>();
+    private int largestFrameBytes;
+    private long budgetBytesMax;
 
     /** Number of flushes queued on the event loop. A later flush must not overtake them. */
     private final AtomicInteger queuedFlushes = new AtomicInteger();
@@ -158,7 +160,12 @@ public final class OutboundLink implements PeerConnector.Listener {
         boolean isHost = local.greeting().group() == HandshakeInfo.ALL_GROUPS;
         int urgentReserve = isHost ? -TransportLimits.HOST_URGENT_EXTRA_BYTES : 0;
         int reserve = priority == FramePriority.URGENT ? urgentReserve : TransportLimits.URGENT_RESERVE_BYTES;
-        long budgetBytes = local.limits().peerBudgetBytesMax() - reserve;
+        if (bytes > largestFrameBytes) {
+            largestFrameBytes = bytes;
+            budgetBytesMax =
+                    local.limits().budgetBytesAfter(bytes, Runtime.getRuntime().maxMemory());
+        }
+        long budgetBytes = budgetBytesMax - reserve;
         // The budget is sized for frameBytesMax. A larger slot of another member must pass too.
         boolean isForeign = bytes > local.limits().frameBytesMax();
         return isForeign ? bytesInFlight.get() <= budgetBytes / 2 : bytesInFlight.get() + bytes <= budgetBytes;

@@ -5,10 +5,15 @@ import io.paxos.internal.base.AllowedRange;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.internal.connect.KeepAlive;
 
-/** The limits and timeouts of a transport. {@link NettyTransportBuilder} describes each. */
+/**
+ * The limits and timeouts of a transport. {@link NettyTransportBuilder} describes each.
+ *
+ * @param growsBudget whether large frames raise the budget, because the application has not set one
+ */
 public record TransportLimits(
         int frameBytesMax,
         long peerBudgetBytesMax,
+        boolean growsBudget,
         int sendBufferBytes,
         int sendBufferBytesMax,
         int unidentifiedConnectionsMax,
@@ -20,7 +25,7 @@ public record TransportLimits(
         int reconnectMillisMax) {
 
     public static final TransportLimits DEFAULT =
-            new TransportLimits(4 << 20, 16L << 20, 256 << 10, 16 << 20, 64, 1, 2_000, 3_000, 5_000, 50, 2_000);
+            new TransportLimits(4 << 20, 16L << 20, true, 256 << 10, 16 << 20, 64, 1, 2_000, 3_000, 5_000, 50, 2_000);
 
     /** No frame above this size is {@linkplain FramePriority#URGENT urgent}. */
     static final int SMALL_FRAME_BYTES_MAX = 512;
@@ -65,6 +70,23 @@ public record TransportLimits(
         return (int) Math.max(
                 DEFAULT.frameBytesMax(),
                 Math.min(65L << 20, Runtime.getRuntime().maxMemory() / 8));
+    }
+
+    /** Returns the budget of a transport without the setting, before any large frame. */
+    public static long defaultBudgetBytes(int frameBytesMax) {
+        return Math.max(DEFAULT.peerBudgetBytesMax(), (long) frameBytesMax + URGENT_RESERVE_BYTES);
+    }
+
+    /**
+     * Returns the budget of a link that has sent a frame of this size. A leader has up to eight batches in flight. The
+     * budget must exceed two frames, or heartbeats would be dropped while these are sent.
+     */
+    long budgetBytesAfter(int frameBytes, long heapBytes) {
+        if (!growsBudget || frameBytes <= DEFAULT.frameBytesMax()) {
+            return peerBudgetBytesMax;
+        }
+        long twoFrames = 2L * (frameBytes + URGENT_RESERVE_BYTES);
+        return Math.max(Math.max(peerBudgetBytesMax, twoFrames), Math.min(16L * frameBytes, heapBytes / 8));
     }
 
     /** Probes an idle connection each second, and closes it after about {@link #deadPeerMillis} without an answer. */

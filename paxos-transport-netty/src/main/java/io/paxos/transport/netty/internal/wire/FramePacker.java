@@ -45,6 +45,11 @@ public final class FramePacker {
         return bodyBytesMax(frameBytesMax) - Command.OVERHEAD_BYTES;
     }
 
+    /** The inverse of {@link #commandBytesMax}. */
+    public static int frameBytesOfCommand(int commandBytes) {
+        return commandBytes + Command.OVERHEAD_BYTES + ClientFields.LIST_HEADER_BYTES_MAX + ClientCodec.HEADER_BYTES;
+    }
+
     /** Returns the longest query that fits into a frame. */
     public static int queryBytesMax(int frameBytesMax) {
         return bodyBytesMax(frameBytesMax) - ClientFields.READ_OVERHEAD_BYTES;

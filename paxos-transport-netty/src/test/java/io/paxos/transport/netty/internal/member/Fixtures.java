@@ -69,8 +69,8 @@ public final class Fixtures {
     }
 
     static TransportContext local(Transport.Receiver receiver, RateLimitedLog warnings, PeerDirectory directory) {
-        TransportLimits limits =
-                new TransportLimits(FRAME_BYTES_MAX, 1 << 20, 256 << 10, 512 << 10, 2, 1, 1_000, 3_000, 1_000, 10, 100);
+        TransportLimits limits = new TransportLimits(
+                FRAME_BYTES_MAX, 1 << 20, false, 256 << 10, 512 << 10, 2, 1, 1_000, 3_000, 1_000, 10, 100);
         HandshakeInfo self = HandshakeInfo.of(introduction(1, 5), 1, NodeId.NONE, FRAME_BYTES_MAX);
         return new TransportContext(
                 self,
