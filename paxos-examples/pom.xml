@@ -377,6 +377,11 @@
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.netty</groupId>
+                  <artifactId>netty-codec-http</artifactId>
+                  <version>${netty.oldest}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.netty</groupId>
                   <artifactId>netty-transport-native-unix-common</artifactId>
                   <version>${netty.oldest}</version>
                 </artifactItem>

@@ -6,6 +6,7 @@ module io.paxos.transport.netty {
     requires transitive io.netty.buffer;
     requires transitive io.netty.transport;
     requires io.netty.codec;
+    requires io.netty.codec.http;
     requires io.netty.common;
     requires io.netty.handler;
     requires java.management;

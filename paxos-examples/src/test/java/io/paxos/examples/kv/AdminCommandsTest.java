@@ -43,7 +43,7 @@ class AdminCommandsTest {
             servers.put(
                     number,
                     AdminServer.on("127.0.0.1", 0)
-                            .node(cluster.node(number))
+                            .server(cluster.node(number))
                             .secret("the-secret-of-this-test")
                             .start());
         }
@@ -150,7 +150,7 @@ class AdminCommandsTest {
         var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         try (var metrics = new PaxosMetrics(cluster.node(1));
                 var own = AdminServer.on("127.0.0.1", 0)
-                        .node(cluster.node(1))
+                        .server(cluster.node(1))
                         .metrics(registry::scrape)
                         .start()) {
             metrics.bindTo(registry);

@@ -62,7 +62,7 @@ class HostAdminTest {
                         .transport(new InProcessNetwork().transport(new NodeId(1)))
                         .start();
                 AdminServer admin =
-                        AdminServer.on("127.0.0.1", 0).host(host).secret(SECRET).start()) {
+                        AdminServer.on("127.0.0.1", 0).server(host).secret(SECRET).start()) {
             host.awaitReady(TIMEOUT);
             int port = admin.localAddress().getPort();
             String url = "http://127.0.0.1:" + port;

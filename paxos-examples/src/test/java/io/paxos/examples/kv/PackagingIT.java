@@ -64,7 +64,7 @@ class PackagingIT {
                 jar("paxos-transport-netty", ""),
                 Tools.libraries(
                         "slf4j-api",
-                        "netty-(common|buffer|resolver|transport|handler|codec-base)(?=-\\d)",
+                        "netty-(common|buffer|resolver|transport|handler|codec-base|codec-http)(?=-\\d)",
                         "netty-transport-native-unix-common"));
         Path descriptor = Files.writeString(
                 home.resolve("module-info.java"), "module shop { requires io.paxos.transport.netty; }");

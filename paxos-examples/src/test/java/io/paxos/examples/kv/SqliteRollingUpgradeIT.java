@@ -99,7 +99,7 @@ class SqliteRollingUpgradeIT {
                             .gateway(node.clients())
                             .start();
                     var admin = AdminServer.on("127.0.0.1", Integer.parseInt(arguments[5]))
-                            .node(node)
+                            .server(node)
                             .secret(SECRET)
                             .start()) {
                 System.out.println(endpoint + ", " + admin.localAddress());

@@ -57,7 +57,7 @@ class TransactionCommandsTest {
                         .groups(1)
                         .start();
                 AdminServer admin =
-                        AdminServer.on("127.0.0.1", 0).host(hosts.host(1)).start()) {
+                        AdminServer.on("127.0.0.1", 0).server(hosts.host(1)).start()) {
             assertTrue(hosts.host(1)
                     .transaction()
                     .add(1, new byte[0])
@@ -82,7 +82,7 @@ class TransactionCommandsTest {
                                 replica -> replica.electionTimeout(Duration.ofMillis(300), Duration.ofSeconds(2))))
                         .start();
                 AdminServer admin = AdminServer.on("127.0.0.1", 0)
-                        .host(hosts.host(1))
+                        .server(hosts.host(1))
                         .secret(SECRET)
                         .start()) {
             int port = admin.localAddress().getPort();

@@ -66,7 +66,7 @@ final class AdminRoutes implements HttpConnection.Routes {
     }
 
     @Override
-    public CompletableFuture<HttpReply> answer(HttpRequest request, String client) {
+    public CompletableFuture<HttpReply> answer(AdminRequest request, String client) {
         AdminSubject current = attached.get();
         boolean reads = request.method().equals("GET") || request.method().equals("HEAD");
         if (ChangeRoutes.serves(request.path()) && !(reads && ChangeRoutes.lists(request.path()))) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.NettyVersion;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -54,6 +54,7 @@ public final class AdminServer implements AutoCloseable {
 
     /** Returns a builder for a server at this address. Port 0 selects a free port. */
     public static AdminServerBuilder on(String host, int port) {
+        NettyVersion.requireWithHttp();
         return new AdminServerBuilder(Address.checked("admin", host, port, 0));
     }
 
@@ -77,16 +78,6 @@ public final class AdminServer implements AutoCloseable {
     /** Serves this node or host from now on. It replaces any earlier one, as after a restart within the process. */
     public void attach(PaxosServer server) {
         routes.attach(Objects.requireNonNull(server, "server"));
-    }
-
-    /** Calls {@link #attach(PaxosServer)}. */
-    public void attach(PaxosNode node) {
-        attach((PaxosServer) node);
-    }
-
-    /** Calls {@link #attach(PaxosServer)}. */
-    public void attach(PaxosHost<?> host) {
-        attach((PaxosServer) host);
     }
 
     /**

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.paxos.PaxosHost;
-import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.transport.netty.internal.connect.Address;
 import java.io.IOException;
@@ -44,16 +42,6 @@ public final class AdminServerBuilder {
     public AdminServerBuilder server(PaxosServer started) {
         server = Objects.requireNonNull(started, "server");
         return this;
-    }
-
-    /** Calls {@link #server}. */
-    public AdminServerBuilder node(PaxosNode started) {
-        return server(Objects.requireNonNull(started, "node"));
-    }
-
-    /** Calls {@link #server}. */
-    public AdminServerBuilder host(PaxosHost<?> started) {
-        return server(Objects.requireNonNull(started, "host"));
     }
 
     /**

@@ -51,7 +51,7 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
         return LISTINGS.contains(path);
     }
 
-    CompletableFuture<HttpReply> answer(HttpRequest request, String client, @Nullable AdminSubject subject) {
+    CompletableFuture<HttpReply> answer(AdminRequest request, String client, @Nullable AdminSubject subject) {
         HttpReply refusal = refusalOf(request);
         if (refusal != null) {
             return refusal.now();
@@ -102,7 +102,7 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
         };
     }
 
-    private @Nullable HttpReply refusalOf(HttpRequest request) {
+    private @Nullable HttpReply refusalOf(AdminRequest request) {
         if (!request.isPost()) {
             return HttpReply.text("405 Method Not Allowed", "a change needs POST");
         }

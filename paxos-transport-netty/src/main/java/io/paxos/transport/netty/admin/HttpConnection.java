@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.admin;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -17,24 +16,25 @@ import org.slf4j.LoggerFactory;
 
 /** Reads one HTTP request, answers it, and ends the connection. A client has ten seconds for that. */
 @SuppressWarnings("FutureReturnValueIgnored") // the deadline closes a connection that fails or stalls
-final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
+final class HttpConnection extends SimpleChannelInboundHandler<Object> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
     private static final long CONNECTION_SECONDS_MAX = 10;
 
     /** Answers requests. Runs on the event loop, and must not block. */
     interface Routes {
         /** Returns the reply. The client's address is for the log. */
-        CompletableFuture<HttpReply> answer(HttpRequest request, String client);
+        CompletableFuture<HttpReply> answer(AdminRequest request, String client);
     }
 
     private final SocketChannel channel;
     private final Routes routes;
-    private final HttpRequestParser parser = new HttpRequestParser();
+    private final AdminRequestDecoder decoder;
     private Future<?> deadline;
     private boolean isReplyStarted;
     private boolean isReplySent;
 
-    HttpConnection(SocketChannel channel, Routes routes) {
+    HttpConnection(SocketChannel channel, AdminRequestDecoder decoder, Routes routes) {
+        this.decoder = decoder;
         this.channel = channel;
         this.routes = routes;
         this.deadline = closeLater(channel);
@@ -47,23 +47,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
-        if (isReplyStarted) {
-            return;
-        }
-        try {
-            HttpRequest request = parser.add(bytes);
-            if (request != null) {
-                isReplyStarted = true;
-                answer(request);
-            }
-        } catch (HttpRequestParser.BadRequestException bad) {
-            isReplyStarted = true;
-            send(bad.reply());
+    protected void channelRead0(ChannelHandlerContext context, Object decoded) {
+        isReplyStarted = true;
+        if (decoded instanceof AdminRequest request) {
+            answer(request);
+        } else {
+            send((HttpReply) decoded);
         }
     }
 
-    private void answer(HttpRequest request) {
+    private void answer(AdminRequest request) {
         if (request.isPost()) {
             deadline.cancel(false); // A change has its own timeout, which may be longer.
         }
@@ -83,7 +76,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<ByteBuf> {
         if (deadline.isCancelled() && channel.isOpen()) {
             deadline = closeLater(channel);
         }
-        channel.writeAndFlush(Unpooled.wrappedBuffer(reply.encode(parser.wantsBody(), Instant.now())))
+        channel.writeAndFlush(Unpooled.wrappedBuffer(reply.encode(decoder.wantsBody(), Instant.now())))
                 .addListener(written -> {
                     isReplySent = true;
                     if (channel.isInputShutdown()) {

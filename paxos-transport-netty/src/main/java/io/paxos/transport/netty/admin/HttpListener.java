@@ -51,7 +51,8 @@ final class HttpListener implements AutoCloseable {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         admit(channel);
-                        channel.pipeline().addLast(new HttpConnection(channel, routes));
+                        AdminRequestDecoder decoder = AdminRequestDecoder.addTo(channel.pipeline());
+                        channel.pipeline().addLast(new HttpConnection(channel, decoder, routes));
                     }
                 })
                 .bind(address)

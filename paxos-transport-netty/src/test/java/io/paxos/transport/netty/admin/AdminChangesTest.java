@@ -34,7 +34,7 @@ class AdminChangesTest {
     void start() throws IOException {
         cluster = TestCluster.of(1, () -> entry -> entry.command());
         server = AdminServer.on("127.0.0.1", 0)
-                .node(cluster.node(1))
+                .server(cluster.node(1))
                 .secret("\ufeff" + SECRET + "\r\n")
                 .start();
     }
@@ -135,7 +135,7 @@ class AdminChangesTest {
     @Test
     void aNullInsideAFieldOfTheApplicationSparesTheStatus() throws IOException {
         try (var other = AdminServer.on("127.0.0.1", 0)
-                .node(cluster.node(1))
+                .server(cluster.node(1))
                 .fields(() -> Map.of("job", Collections.singletonMap("last_error", null)))
                 .start()) {
             int port = other.localAddress().getPort();

@@ -67,7 +67,7 @@ class HostPageBrowserTest {
     void twelveRealGroupsFitBeforeAndAfterAHostFails() throws IOException {
         try (TestHostCluster<HostPageTest.Sink> cluster = HostPageTest.start(12);
                 AdminServer admin =
-                        AdminServer.on("127.0.0.1", 0).host(cluster.host(1)).start()) {
+                        AdminServer.on("127.0.0.1", 0).server(cluster.host(1)).start()) {
             int port = admin.localAddress().getPort();
             for (int group = 1; group <= 12; group++) {
                 cluster.replica(group).node().submitAndWait(new byte[300 * group * group], HostPageTest.TIMEOUT);

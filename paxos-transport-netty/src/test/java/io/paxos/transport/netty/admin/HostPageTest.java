@@ -72,7 +72,7 @@ class HostPageTest {
     void pageMeasuresGroupsWithoutWakingThemAndFollowsFailures() throws IOException {
         try (TestHostCluster<Sink> cluster = start(2);
                 AdminServer admin =
-                        AdminServer.on("127.0.0.1", 0).host(cluster.host(1)).start()) {
+                        AdminServer.on("127.0.0.1", 0).server(cluster.host(1)).start()) {
             PaxosHost<Sink> host = cluster.host(1);
             cluster.move(1, 1, 2, 3);
             cluster.move(2, 2, 1, 3);

@@ -37,6 +37,9 @@ public final class NettyVersion {
             "netty-codec", "io.netty.handler.codec.DecoderException",
             "netty-handler", "io.netty.handler.ssl.SslHandler");
 
+    /** Only the admin port needs the jar of this class. */
+    private static final String HTTP_CLASS = "io.netty.handler.codec.http.HttpRequestDecoder";
+
     /** These jars use each other's internals. The others also work in version 4.1. */
     private static final Set<String> CORE = Set.of("netty-common", "netty-buffer", "netty-transport");
 
@@ -66,6 +69,19 @@ public final class NettyVersion {
         }
     }
 
+    /** Like {@link #require}, but also needs Netty's codec for HTTP. */
+    public static void requireWithHttp() {
+        require();
+        try {
+            load(HTTP_CLASS);
+        } catch (ClassNotFoundException | LinkageError missing) {
+            throw new IllegalStateException(
+                    "the admin port needs io.netty:netty-codec-http in the version of the other Netty jars, such as "
+                            + TESTED + "; add that dependency",
+                    missing);
+        }
+    }
+
     private static @Nullable String check() {
         Map<String, String> versions = loadedVersions();
         try {
@@ -91,6 +107,7 @@ public final class NettyVersion {
     private static Map<String, String> loadedVersions() {
         Map<String, String> versions = new TreeMap<>();
         CLASSES.forEach((jar, name) -> versionOf(name).ifPresent(version -> versions.put(jar, version)));
+        versionOf(HTTP_CLASS).ifPresent(version -> versions.put("netty-codec-http", version));
         return versions;
     }
 

@@ -8,7 +8,7 @@ package io.paxos.transport.netty.admin;
  * @param hasOrigin whether a web page has made a browser send the request
  * @param body empty unless the method is {@code POST}
  */
-record HttpRequest(String method, String path, String authorization, boolean hasOrigin, String body) {
+record AdminRequest(String method, String path, String authorization, boolean hasOrigin, String body) {
 
     boolean isPost() {
         return method.equals("POST");

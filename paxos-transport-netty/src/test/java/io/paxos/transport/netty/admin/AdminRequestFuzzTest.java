@@ -7,19 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.transport.netty.internal.operator.MemberRequest;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Fuzzes the parser of the admin port. In {@code mvn verify}, Jazzer runs only the seeds. */
-class HttpRequestFuzzTest {
+class AdminRequestFuzzTest {
 
     static Stream<byte[]> requests() {
         return Stream.of(
                         "\r\nGET /live?x HTTP/1.1\r\nHost: a\r\n\r\n",
-                        "POST /members HTTP/1.1\nauthorization: Bearer x\nContent-Length: 12\n\nremove n1 é more",
-                        "POST /members HTTP/1.1\nContent-Length: 44\n\nadd n4 [::1]:7 LEARNER QUORUMS 3,2 BASE 1 FORCE",
+                        "POST /members HTTP/1.1\r\nauthorization: Bearer x\r\nContent-Length: 12\r\n\r\nremove n1 é more",
+                        "POST /members HTTP/1.1\r\nContent-Length: 44\r\n\r\nadd n4 [::1]:7 LEARNER QUORUMS 3,2 BASE 1 FORCE",
                         "POST /leader HTTP/1.1\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n",
                         "POST / HTTP/1.1\r\nContent-Length: 99999999999999999999\r\n\r\n",
                         "*1\r\n")
@@ -32,7 +33,7 @@ class HttpRequestFuzzTest {
         Object whole = parse(bytes, Math.max(1, bytes.length));
 
         assertEquals(whole, parse(bytes, 1));
-        if (whole instanceof HttpRequest request) {
+        if (whole instanceof AdminRequest request) {
             try {
                 MemberRequest.parse(List.of(request.body().split(" ", -1)));
             } catch (IllegalArgumentException refused) {
@@ -42,17 +43,13 @@ class HttpRequestFuzzTest {
     }
 
     private static Object parse(byte[] bytes, int pieceBytes) {
-        HttpRequestParser parser = new HttpRequestParser();
-        try {
-            for (int from = 0; from < bytes.length; from += pieceBytes) {
-                HttpRequest request = parser.add(Unpooled.wrappedBuffer(bytes, from, pieceBytes));
-                if (request != null) {
-                    return request;
-                }
-            }
-            return "incomplete";
-        } catch (HttpRequestParser.BadRequestException bad) {
-            return bad.reply();
+        var channel = new EmbeddedChannel();
+        AdminRequestDecoder.addTo(channel.pipeline());
+        for (int from = 0; from < bytes.length; from += pieceBytes) {
+            channel.writeInbound(Unpooled.wrappedBuffer(bytes, from, pieceBytes));
         }
+        Object result = channel.readInbound();
+        channel.finishAndReleaseAll();
+        return result == null ? "incomplete" : result;
     }
 }

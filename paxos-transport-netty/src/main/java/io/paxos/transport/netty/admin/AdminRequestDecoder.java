@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.MessageToMessageDecoder;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the first HTTP request of a connection into an {@link AdminRequest}, or into the {@link HttpReply} that refuses
+ * it. It accepts a request without {@code Host}, because the health checks of some load balancers omit that header.
+ */
+final class AdminRequestDecoder extends MessageToMessageDecoder<HttpObject> {
+
+    /** Bounds the first line, and the headers. */
+    private static final int HEAD_BYTES_MAX = 32 << 10;
+
+    private static final int BODY_BYTES_MAX = 16 << 10;
+
+    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+    private @Nullable HttpRequest head;
+    private boolean isDone;
+
+    private AdminRequestDecoder() {}
+
+    static AdminRequestDecoder addTo(ChannelPipeline pipeline) {
+        var decoder = new AdminRequestDecoder();
+        pipeline.addLast(new HttpRequestDecoder(HEAD_BYTES_MAX, HEAD_BYTES_MAX, BODY_BYTES_MAX), decoder);
+        return decoder;
+    }
+
+    /** Returns whether the reply may have a body, even if the request is refused. */
+    boolean wantsBody() {
+        return head == null || !head.method().equals(HttpMethod.HEAD);
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, HttpObject part, List<Object> out) {
+        Object result = isDone ? null : add(part);
+        if (result != null) {
+            isDone = true;
+            out.add(result);
+        }
+    }
+
+    /** Returns null while the request is incomplete. */
+    private @Nullable Object add(HttpObject part) {
+        if (part instanceof HttpRequest first) {
+            head = first;
+        }
+        HttpRequest request = head;
+        if (part.decoderResult().cause() instanceof TooLongFrameException) {
+            return HttpReply.text("431 Request Header Fields Too Large", "the request exceeds 32 KiB");
+        }
+        if (request == null || part.decoderResult().isFailure() || !isServed(request)) {
+            return HttpReply.text("400 Bad Request", "the request is malformed; this port speaks HTTP/1.1 without TLS");
+        }
+        if (!request.method().equals(HttpMethod.POST)) {
+            return toAdminRequest(request);
+        }
+        if (part instanceof HttpContent content) {
+            body.writeBytes(ByteBufUtil.getBytes(content.content()));
+        }
+        if (Math.max(body.size(), HttpUtil.getContentLength(request, 0L)) > BODY_BYTES_MAX) {
+            return HttpReply.text("413 Content Too Large", "the body exceeds 16 KiB");
+        }
+        return part instanceof LastHttpContent ? toAdminRequest(request) : null;
+    }
+
+    private static boolean isServed(HttpRequest request) {
+        return request.protocolVersion().text().startsWith("HTTP/1.")
+                && pathOf(request).startsWith("/");
+    }
+
+    /** A request through a proxy also names the server. */
+    private static String pathOf(HttpRequest request) {
+        return new QueryStringDecoder(request.uri().replaceFirst("^http://[^/]++", "")).rawPath();
+    }
+
+    /** A repeated header holds no valid secret. */
+    private AdminRequest toAdminRequest(HttpRequest request) {
+        List<String> secrets = request.headers().getAll(HttpHeaderNames.AUTHORIZATION);
+        return new AdminRequest(
+                request.method().name(),
+                pathOf(request),
+                secrets.size() == 1 ? secrets.get(0) : "",
+                request.headers().contains(HttpHeaderNames.ORIGIN),
+                body.toString(UTF_8));
+    }
+}
