@@ -6,6 +6,7 @@ import static io.paxos.internal.base.Checks.checkState;
 
 import io.paxos.DiskStateMachine;
 import io.paxos.internal.base.EmittedEvents;
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.store.RunningCommand;
 import io.paxos.model.Entry;
 import io.paxos.typed.Codec;
@@ -310,7 +311,7 @@ public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C
     /** Warns of errors that can be mistakes in a statement. Clients can cause them, so the warnings become rarer. */
     private R refuseFor(C command, SqliteDataException error) {
         if (!error.isConstraintViolation() && Long.bitCount(++suspectErrors) == 1) {
-            String text = String.valueOf(error.getMessage()).replaceAll("\\p{Cc}", " ");
+            String text = PlainText.oneLine(String.valueOf(error.getMessage()));
             LOG.warn(
                     "a command is undone by an error that is no violated constraint ({} so far): {}",
                     suspectErrors,

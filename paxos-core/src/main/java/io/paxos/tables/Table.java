@@ -6,6 +6,7 @@ import static io.paxos.internal.base.Checks.checkState;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.json.TableJson;
 import io.paxos.internal.tables.batch.CallFailures;
 import io.paxos.internal.tables.codec.KeyShape;
@@ -184,7 +185,7 @@ public final class Table<K, V> {
 
     /** Keys come from users, so they must not break a line of the log. */
     private static String shortened(Object value) {
-        String text = value.toString().replaceAll("[\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}]", "?");
+        String text = PlainText.oneLine(value.toString());
         return text.length() <= SHOWN_CHARS_MAX ? text : text.substring(0, SHOWN_CHARS_MAX) + "...";
     }
 }

@@ -70,7 +70,7 @@ final class LayerTable {
         row("transport", "base model message");
         row("session", "base model");
         row("transaction", "base model");
-        row("storage");
+        row("storage", "base");
         row("hostlog", "base model storage");
         row("journal", "base model storage hostlog");
         row("snapshot", "base model storage");

@@ -332,7 +332,7 @@ class TablesTest {
         Table<Unprintable, Long> table = Table.of("t", Unprintable.class, Codec.LONG);
 
         assertEquals("some rows of t", table.describe(table.encodeKey(new Unprintable(1))));
-        assertEquals("the row a?b of " + name, numbers.describe(numbers.encodeKey("a\nb")));
+        assertEquals("the row a b of " + name, numbers.describe(numbers.encodeKey("a\nb")));
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.json;
 
+import io.paxos.internal.base.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the names of fields for messages, such as {@code lines[2].price}. */
@@ -22,6 +23,6 @@ final class FieldPath {
     /** The keys of a map come from users, so they must not break a line of the log. */
     static String printable(String text) {
         String shown = text.length() <= SHOWN_CHARS_MAX ? text : text.substring(0, SHOWN_CHARS_MAX) + "...";
-        return shown.replaceAll("[\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}]", "?");
+        return PlainText.oneLine(shown);
     }
 }

@@ -3,6 +3,7 @@ package io.paxos.internal.snapshot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.internal.base.PlainText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;
@@ -29,7 +30,7 @@ record ArchiveEntry(String name, long length) {
                 && path.chars().noneMatch(c -> c < ' ' || c == '\\' || c == ':' || c == 0xFFFD)
                 && Stream.of(path.split("/", -1)).noneMatch(part -> part.chars().allMatch(c -> c == '.' || c == ' '));
         if (!isPortable) {
-            throw new IOException("store archive: '" + name.replaceAll("\\p{Cntrl}", "?")
+            throw new IOException("store archive: '" + PlainText.oneLine(name)
                     + "' is no portable relative name; use letters, digits, '-', '_' and '.'");
         }
         if (length < 0 || (entry.isDirectory() && length > 0)) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.storage;
 
+import io.paxos.internal.base.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -72,7 +73,7 @@ public final class PathCheck {
                 part = part.getParent()) {
             String mistake = mistakeIn(Objects.toString(part.getFileName(), ""), part.getParent() == null);
             if (mistake != null) {
-                return "the path '" + path.toString().replaceAll("\\p{Cc}", "?") + "' contains " + mistake
+                return "the path '" + PlainText.oneLine(path.toString()) + "' contains " + mistake
                         + "; write the real path. If the name is intended, create it first";
             }
         }

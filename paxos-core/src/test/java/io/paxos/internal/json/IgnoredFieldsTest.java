@@ -78,7 +78,7 @@ final class IgnoredFieldsTest {
             discount    | {'cents':1000,'discount':300}
             gift        | {'gift':true,'note':'x'}
             to          | {'to':{'zip':'1'}}
-            dis?count   | {'dis\\ncount':'x'}
+            dis count   | {'dis\\ncount':'x'}
             items.grams | {'items':[{'type':'tea','grams':5},{'type':'cup','grams':200}]}
             """)
     void anIgnoredFieldIsRefusedWithItsName(String field, String text) {

@@ -460,7 +460,7 @@ final class JsonCodecTest {
                 new Payment(Map.of("id", 5L)),
                 "the field attributes.id is a java.lang.Long, but would be read back as a java.lang.Integer");
         assertRefused(new Payment(Map.of("at", Instant.EPOCH)), "the field attributes.at is a java.time.Instant");
-        assertRefused(new Payment(Map.of("a\nb", BigDecimal.ONE)), "the field attributes.a?b is a java.math");
+        assertRefused(new Payment(Map.of("a\nb", BigDecimal.ONE)), "the field attributes.a b is a java.math");
     }
 
     static final class AdminLogin extends Login {}

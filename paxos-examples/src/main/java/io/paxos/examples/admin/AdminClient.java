@@ -6,6 +6,7 @@ import static io.paxos.examples.cli.BadFlagException.readFlags;
 import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.internal.base.PlainText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -101,9 +102,8 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
         try (body) {
             byte[] bytes = body.readNBytes(bytesMax);
             checkIo(bytes.length == connection.getContentLength(), "the reply is incomplete");
-            String text = new String(bytes, UTF_8).replace("\r\n", "\n");
-            return new AdminReply(
-                    isSuccess, text.replaceAll("[\\p{Cc}&&[^\n]]", "?").strip());
+            String text = new String(bytes, UTF_8);
+            return new AdminReply(isSuccess, PlainText.printableLines(text).strip());
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.admin;
 
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.base.TextTable;
 import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.internal.report.InfoFields;
@@ -93,7 +94,7 @@ final class ClusterTable {
         if (exitCode() == EXIT_CODE_NOT_RESTARTABLE) {
             lines.add("restart no node now: " + String.join("; ", restartObstacles()));
         }
-        return lines.stream().map(line -> line.replaceAll("\\p{Cc}", "?")).toList();
+        return lines.stream().map(PlainText::oneLine).toList();
     }
 
     /** Has a line for each host of the cluster, also for those that were not asked. */

@@ -3,6 +3,7 @@ package io.paxos.examples.admin;
 
 import io.paxos.examples.admin.PortReply.Code;
 import io.paxos.examples.login.ServerLogin;
+import io.paxos.internal.base.PlainText;
 import io.paxos.transport.netty.internal.operator.MemberListing;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -104,7 +105,7 @@ public final class CommandPorts {
                 .filter(line -> line.startsWith("+"))
                 .map(line -> line.substring(1))
                 .toList();
-        return reply.startsWith("*" + lines.size() + "\r\n") ? MemberListing.parse(lines) : Optional.empty();
+        return reply.startsWith("*" + lines.size() + "\n") ? MemberListing.parse(lines) : Optional.empty();
     }
 
     /**
@@ -121,7 +122,7 @@ public final class CommandPorts {
             }
             String request = command + " " + Objects.requireNonNullElse(change, "LIST");
             String reply = login.exchange(server.resolve(), request, REPLY_TIMEOUT_MILLIS);
-            String line = reply.replaceAll("[\\p{Cc}&&[^\r\n]]", "?").strip();
+            String line = PlainText.printableLines(reply).strip();
             return PortReply.parse(reply.endsWith("\r\n") ? line : "-no Redis reply");
         } catch (ServerLogin.NotAdmittedException e) {
             return new PortReply(Code.NOT_ADMITTED, "-not admitted: " + e.getMessage());

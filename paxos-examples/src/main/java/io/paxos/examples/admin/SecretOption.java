@@ -3,7 +3,7 @@ package io.paxos.examples.admin;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
-import io.paxos.examples.login.SecretText;
+import io.paxos.internal.base.PlainText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -33,16 +33,16 @@ public final class SecretOption {
      */
     public String value() {
         String text = file != null ? read(file) : Objects.requireNonNullElse(System.getenv(VARIABLE), "");
-        String secret = text.replace("\ufeff", "").strip();
+        String secret = PlainText.trim(text);
         checkArgument(secret.matches("[!-~]*+"), "the secret must be one word of printable ASCII characters");
         return secret;
     }
 
     static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            String text = SecretText.decode(in.readNBytes(FILE_BYTES_MAX));
-            checkArgument(text.indexOf(0) < 0, file + " is not UTF-8; save the file as UTF-8");
-            return text;
+            return PlainText.decode(in.readNBytes(FILE_BYTES_MAX));
+        } catch (IllegalArgumentException otherEncoding) {
+            throw new IllegalArgumentException(file + ": " + otherEncoding.getMessage(), otherEncoding);
         } catch (IOException unreadable) {
             throw new IllegalArgumentException("cannot read the secret from " + file + ": " + unreadable, unreadable);
         }

@@ -3,6 +3,7 @@ package io.paxos.examples.backup;
 
 import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.node.backup.BackupObserver;
 import io.paxos.internal.storage.FileInUseException;
 import java.io.IOException;
@@ -89,6 +90,6 @@ final class BackupConsole implements BackupListener, BackupObserver {
     }
 
     private static void print(PrintWriter writer, String text) {
-        writer.println(text.replaceAll("\\p{Cc}", "?"));
+        writer.println(PlainText.oneLine(text));
     }
 }

@@ -7,6 +7,7 @@ import static io.paxos.examples.cli.BadFlagException.validateFlags;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
+import io.paxos.examples.cli.Shell;
 import io.paxos.examples.kv.KvStoreOptions;
 import io.paxos.examples.kv.Main;
 import io.paxos.examples.kv.Main.OperatorException;

@@ -4,6 +4,7 @@ package io.paxos.examples.demo;
 import static io.paxos.internal.base.Checks.checkPresent;
 
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.Shell;
 import io.paxos.examples.cli.ThisProgram;
 import io.paxos.examples.kv.OptionVariables;
 import io.paxos.examples.kv.resp.RespProbe;

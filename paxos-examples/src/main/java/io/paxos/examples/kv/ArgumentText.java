@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import io.paxos.examples.login.SecretText;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import io.paxos.internal.base.PlainText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,8 +10,6 @@ import java.util.List;
  * the shell, but expands nothing.
  */
 final class ArgumentText {
-    private static final char BYTE_ORDER_MARK = 0xfeff;
-    private static final char REPLACEMENT_CHARACTER = 0xfffd;
     private static final char NO_BREAK_SPACE = 0xa0;
 
     private final String text;
@@ -29,30 +23,13 @@ final class ArgumentText {
     /**
      * Returns the words.
      *
-     * @throws IllegalArgumentException with a message that begins with the line's number
+     * @throws IllegalArgumentException with a message that names the cause
      */
     static List<String> wordsOf(byte[] content) {
-        return new ArgumentText(decode(content)).readWords();
-    }
-
-    private static String decode(byte[] content) {
-        if (!SecretText.charsetOf(content).equals(StandardCharsets.UTF_8)) {
-            return new String(content, StandardCharsets.UTF_16);
-        }
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(content))
-                    .toString();
-        } catch (CharacterCodingException otherEncoding) {
-            return new String(content, Charset.defaultCharset());
-        }
+        return new ArgumentText(PlainText.decode(content)).readWords();
     }
 
     private List<String> readWords() {
-        if (text.indexOf(0) >= 0) {
-            throw notText();
-        }
         List<String> words = new ArrayList<>();
         while (hasNext()) {
             if (isSeparator(text.charAt(position))) {
@@ -77,8 +54,8 @@ final class ArgumentText {
                 word.append(next);
             }
         }
-        if (word.indexOf(String.valueOf(REPLACEMENT_CHARACTER)) >= 0) {
-            throw notText();
+        if (!PlainText.isDecoded(word.toString())) {
+            throw new IllegalArgumentException("line " + line + ": " + PlainText.NOT_UTF_8);
         }
         return word.toString();
     }
@@ -112,10 +89,6 @@ final class ArgumentText {
     }
 
     private static boolean isSeparator(char character) {
-        return character <= ' ' || character == NO_BREAK_SPACE || character == BYTE_ORDER_MARK;
-    }
-
-    private IllegalArgumentException notText() {
-        return new IllegalArgumentException("line " + line + ": the text is not UTF-8; save the file as UTF-8");
+        return character <= ' ' || character == NO_BREAK_SPACE;
     }
 }

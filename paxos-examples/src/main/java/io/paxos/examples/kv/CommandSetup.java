@@ -6,6 +6,7 @@ import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionSwitch;
 import io.paxos.examples.consumer.LogStart;
 import io.paxos.examples.kv.redis.MemberAccess;
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.storage.PathCheck;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -101,7 +102,7 @@ public final class CommandSetup {
             path = Path.of(text);
         } catch (InvalidPathException invalid) { // Its message repeats the text, which can be a private key.
             throw new TypeConversionException(
-                    "this system allows no such path: " + invalid.getReason().replaceAll("\\p{Cc}", "?"));
+                    "this system allows no such path: " + PlainText.oneLine(invalid.getReason()));
         }
         String problem = PathCheck.problemOf(path);
         if (problem != null) {

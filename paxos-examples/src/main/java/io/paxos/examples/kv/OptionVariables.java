@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.OptionSwitch;
+import io.paxos.internal.base.PlainText;
 import io.paxos.transport.netty.internal.connect.ServiceLinks;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,7 @@ public final class OptionVariables {
         variables = new TreeMap<>();
         environment.forEach((name, value) -> {
             if (name.startsWith(PREFIX) && !ServiceLinks.isLink(name, value)) {
-                variables.put(name, value.strip()); // a value from a file often ends with a line break
+                variables.put(name, PlainText.trim(value)); // a value from a file often ends with a line break
             }
         });
     }

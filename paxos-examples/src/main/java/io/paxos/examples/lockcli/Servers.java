@@ -3,6 +3,7 @@ package io.paxos.examples.lockcli;
 
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.lock.LockClient;
+import io.paxos.internal.base.PlainText;
 import io.paxos.transport.netty.internal.connect.AddressList;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -44,6 +45,6 @@ final class Servers {
 
     /** Replaces control characters, so that another client's name cannot control the terminal. */
     static String printable(String text) {
-        return text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
+        return PlainText.oneLine(text);
     }
 }

@@ -3,6 +3,7 @@ package io.paxos.examples.login;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.session.SessionUser;
 import io.paxos.transport.netty.internal.tls.CaTrust;
 import io.paxos.transport.netty.internal.tls.PemFile;
@@ -56,9 +57,7 @@ public final class LoginOptions {
     }
 
     ServerLogin read(Map<String, String> environment) {
-        String name = user != null
-                ? user
-                : environment.getOrDefault(USER_VARIABLE, "").strip();
+        String name = user != null ? user : PlainText.trim(environment.getOrDefault(USER_VARIABLE, ""));
         checkArgument(name.isEmpty() || User.isName(name), "--user: this is not the name of a user");
         if (name.isEmpty() && passwordFile != null) {
             throw new IllegalArgumentException("--password-file needs a user; set --user or " + USER_VARIABLE);
@@ -74,7 +73,7 @@ public final class LoginOptions {
     private String password(Map<String, String> environment) {
         try {
             return passwordFile == null
-                    ? environment.getOrDefault(PASSWORD_VARIABLE, "").strip()
+                    ? PlainText.trim(environment.getOrDefault(PASSWORD_VARIABLE, ""))
                     : SecretText.readPassword(passwordFile);
         } catch (IOException unusable) {
             throw new IllegalArgumentException("--password-file: " + unusable.getMessage(), unusable);

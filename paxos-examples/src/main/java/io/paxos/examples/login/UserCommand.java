@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.Subcommand;
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.storage.PortableFiles;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
@@ -135,7 +136,7 @@ public final class UserCommand extends Subcommand {
         return HexFormat.of().formatHex(random);
     }
 
-    /** Checks the file, and returns the user's line in the file's encoding and with its line ends. */
+    /** Checks the file, and returns the user's line with the file's line ends. */
     private static byte[] additionOf(User user, Path file) throws IOException {
         byte[] content = Files.exists(file) ? SecretText.read(file) : new byte[0];
         try {
@@ -147,10 +148,10 @@ public final class UserCommand extends Subcommand {
         } catch (IllegalArgumentException invalid) {
             throw new IOException(file + ": " + invalid.getMessage(), invalid);
         }
-        String text = SecretText.decode(content);
+        String text = PlainText.decode(content);
         String lineEnd = text.contains("\r\n") ? "\r\n" : "\n";
         String line = (text.isEmpty() || text.endsWith("\n") ? "" : lineEnd) + user.format() + lineEnd;
-        return line.getBytes(SecretText.charsetOf(content));
+        return line.getBytes(UTF_8);
     }
 
     /** Keeps the file's owner and permissions. */

@@ -3,6 +3,7 @@ package io.paxos.examples.login;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.session.SessionUser;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ record UserList(Map<String, User> byName) {
         Map<String, User> users = new LinkedHashMap<>();
         Map<String, Integer> lineByName = new HashMap<>();
         int number = 0;
-        for (String line : SecretText.decode(content).lines().toList()) {
+        for (String line : PlainText.decode(content).lines().toList()) {
             number++;
             List<String> words = BLANKS.splitAsStream(line)
                     .filter(word -> !word.isEmpty())

@@ -8,6 +8,7 @@ import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.OptionTime;
 import io.paxos.examples.cli.ProtocolOptions;
+import io.paxos.examples.cli.Shell;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.internal.simulation.FaultClass;
 import io.paxos.internal.simulation.FaultPlan;
@@ -304,7 +305,7 @@ final class RunOptions {
     static String launcher(String classPath) {
         boolean isOneJar = classPath.endsWith(".jar") && !classPath.contains(File.pathSeparator);
         String jar = isOneJar ? classPath : "paxos-kv.jar";
-        return "java -jar " + (jar.matches("[\\w./-]+") ? jar : "'" + jar.replace("'", "'\\''") + "'");
+        return Shell.ofThisPlatform().join(List.of("java", "-jar", jar));
     }
 
     private static String faultsFlag(FaultPlan plan) {

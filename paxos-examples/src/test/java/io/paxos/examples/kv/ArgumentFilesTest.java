@@ -43,10 +43,13 @@ class ArgumentFilesTest {
     }
 
     @Test
-    void byteOrderMarksSelectTheEncoding() {
-        for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-            assertEquals(List.of("--data", "größe"), ArgumentText.wordsOf("\ufeff--data größe\r\n".getBytes(charset)));
-        }
+    void onlyACommentMayHaveAnotherEncoding() {
+        assertEquals(
+                List.of("--data", "größe"),
+                ArgumentText.wordsOf("\ufeff--data größe\r\n".getBytes(StandardCharsets.UTF_8)));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> ArgumentText.wordsOf("größe".getBytes(StandardCharsets.ISO_8859_1)));
         assertEquals(List.of("x"), ArgumentText.wordsOf("# größe\nx".getBytes(StandardCharsets.ISO_8859_1)));
         assertThrows(
                 IllegalArgumentException.class, () -> ArgumentText.wordsOf("ab".getBytes(StandardCharsets.UTF_16LE)));

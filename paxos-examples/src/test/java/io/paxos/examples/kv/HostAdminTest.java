@@ -61,8 +61,10 @@ class HostAdminTest {
                         .formatIfEmpty(true)
                         .transport(new InProcessNetwork().transport(new NodeId(1)))
                         .start();
-                AdminServer admin =
-                        AdminServer.on("127.0.0.1", 0).server(host).secret(SECRET).start()) {
+                AdminServer admin = AdminServer.on("127.0.0.1", 0)
+                        .server(host)
+                        .secret(SECRET)
+                        .start()) {
             host.awaitReady(TIMEOUT);
             int port = admin.localAddress().getPort();
             String url = "http://127.0.0.1:" + port;

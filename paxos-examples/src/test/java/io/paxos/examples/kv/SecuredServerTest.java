@@ -34,7 +34,6 @@ import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -291,7 +290,7 @@ class SecuredServerTest {
         if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         }
-        Files.writeString(file, "\ufeff" + Files.readString(file).strip(), StandardCharsets.UTF_16LE);
+        Files.writeString(file, "\ufeff" + Files.readString(file).strip());
         String own = "--password-file=" + Files.writeString(home.resolve("own"), PASSWORD);
         assertEquals(
                 "",

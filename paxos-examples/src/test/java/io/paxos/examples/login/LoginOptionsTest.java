@@ -11,7 +11,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -48,7 +47,7 @@ class LoginOptionsTest {
     @Test
     void optionsTakePrecedenceOverTheEnvironment() throws IOException {
         Map<String, String> environment = Map.of("PAXOS_USER", "a", "PAXOS_PASSWORD", "x y\n");
-        Path file = Files.writeString(home.resolve("password"), "\ufeff\u00e9\r\n", StandardCharsets.UTF_16LE);
+        Path file = Files.writeString(home.resolve("password"), "\ufeff\u00e9\r\n");
         assertEquals("PING", requestOf(read(Map.of())));
         assertEquals("*3 $4 AUTH $1 a $3 x y PING", requestOf(read(environment)));
         assertEquals(

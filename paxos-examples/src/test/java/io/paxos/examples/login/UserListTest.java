@@ -100,10 +100,7 @@ class UserListTest {
                         .replace("none", "NONE"));
         return Stream.concat(
                 texts.map(text -> text.getBytes(UTF_8)),
-                Stream.of(
-                        ("\ufeff" + PLAIN).getBytes(StandardCharsets.UTF_16LE),
-                        PLAIN.getBytes(StandardCharsets.UTF_16),
-                        ("# caf\u00e9\n" + PLAIN).getBytes(StandardCharsets.ISO_8859_1)));
+                Stream.of(("# caf\u00e9\n" + PLAIN).getBytes(StandardCharsets.ISO_8859_1)));
     }
 
     @ParameterizedTest

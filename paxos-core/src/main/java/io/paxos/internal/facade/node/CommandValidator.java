@@ -5,6 +5,7 @@ import io.paxos.InvalidCommandException;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.Causes;
 import io.paxos.internal.base.IgnoredFieldException;
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.health.CallTimer;
 import io.paxos.internal.base.health.MonitoredTask;
@@ -115,7 +116,7 @@ public record CommandValidator(StateMachine machine, MachineKeys keys, NodeRunti
 
     private static String shorten(String reason) {
         String start = reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) + "..." : reason;
-        return start.replaceAll("\\p{Cc}", " ");
+        return PlainText.oneLine(start);
     }
 
     List<byte[]> keysOf(byte[] command) {

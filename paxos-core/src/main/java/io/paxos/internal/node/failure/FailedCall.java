@@ -3,6 +3,7 @@ package io.paxos.internal.node.failure;
 
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.LossyValueException;
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.Decline;
 import io.paxos.model.Position;
@@ -56,8 +57,7 @@ public record FailedCall(Skip skip, Kind kind, List<byte[]> commands, String exc
                 ? Decline.SIZE_MARK + limit.getMessage()
                 : Objects.requireNonNullElse(lossIn(thrown), thrown).toString();
         // The text can quote the command, and reaches logs and terminals. A cut can also split a surrogate pair.
-        String reason = text.substring(0, Math.min(text.length(), Skip.REASON_CHARS_MAX))
-                .replaceAll("[\\p{Cc}\\p{Cs}]", " ");
+        String reason = PlainText.oneLine(text.substring(0, Math.min(text.length(), Skip.REASON_CHARS_MAX)));
         return new FailedCall(
                 new Skip(position, check, reason),
                 kind,

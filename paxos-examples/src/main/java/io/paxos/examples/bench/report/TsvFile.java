@@ -2,6 +2,7 @@
 package io.paxos.examples.bench.report;
 
 import io.paxos.examples.bench.CreatedDirectories;
+import io.paxos.internal.base.PlainText;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +48,7 @@ public final class TsvFile implements AutoCloseable {
     }
 
     private static String oneLine(String text) {
-        return text.replaceAll("[\\t\\r\\n]+", " ");
+        return PlainText.oneLine(text);
     }
 
     /** Deletes the file and the directories that were created for it, unless a row follows the header. */

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.admin;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.facade.host.HostMetrics;
 import io.paxos.transport.netty.internal.report.InfoFields;
@@ -117,7 +118,7 @@ final class AdminRoutes implements HttpConnection.Routes {
     private static HttpReply probe(String name, ServerHealth health, Predicate<ServerHealth> test) {
         boolean passed = test.test(health);
         StringJoiner lines = new StringJoiner("\n").setEmptyValue(passed ? name : "not " + name);
-        health.reasons().forEach(reason -> lines.add(reason.replaceAll("\\R", " ")));
+        health.reasons().forEach(reason -> lines.add(PlainText.oneLine(reason)));
         return passed ? HttpReply.text("200 OK", lines.toString()) : HttpReply.unavailable(lines.toString());
     }
 

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.base.Sha256;
 import java.security.MessageDigest;
 import java.util.regex.Matcher;
@@ -26,7 +27,7 @@ final class AdminSecret {
         if (text == null || PLACEHOLDER.matcher(text).find()) {
             throw new IllegalArgumentException("secret: it is null or an unresolved placeholder; set its variable");
         }
-        String secret = text.replace("\ufeff", "").strip();
+        String secret = PlainText.trim(text);
         if (!VALID.matcher(secret).matches()) {
             throw new IllegalArgumentException("secret: must be 16 to 1,024 printable ASCII characters without spaces,"
                     + " but has " + secret.length() + " characters; create one with `openssl rand -hex 16`");

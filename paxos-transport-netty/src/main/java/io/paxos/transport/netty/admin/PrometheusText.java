@@ -3,6 +3,7 @@ package io.paxos.transport.netty.admin;
 
 import io.paxos.Metric;
 import io.paxos.PaxosNode;
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.facade.TimerMetric;
 import java.time.Duration;
 import java.util.Comparator;
@@ -87,7 +88,7 @@ final class PrometheusText {
     }
 
     private void family(String name, String type, String description) {
-        String help = description.replace("\\", "\\\\").replaceAll("\\R", " ");
+        String help = PlainText.oneLine(description.replace("\\", "\\\\"));
         text.append("# HELP ").append(name).append(' ').append(help).append('\n');
         text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
     }

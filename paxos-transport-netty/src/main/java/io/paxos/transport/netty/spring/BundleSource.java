@@ -3,6 +3,7 @@ package io.paxos.transport.netty.spring;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
+import io.paxos.internal.base.PlainText;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.tls.CredentialSource;
 import java.io.IOException;
@@ -34,7 +35,7 @@ record BundleSource(SslBundles bundles, String name, boolean needsCas) implement
     /** @throws IllegalArgumentException if the application has no such bundle */
     static BundleSource of(BeanFactory beans, String name, boolean needsCas) {
         SslBundles bundles = beans.getBeanProvider(SslBundles.class).getIfAvailable(DefaultSslBundleRegistry::new);
-        var source = new BundleSource(bundles, name.strip(), needsCas);
+        var source = new BundleSource(bundles, PlainText.trim(name), needsCas);
         var unused = source.bundle();
         return source;
     }

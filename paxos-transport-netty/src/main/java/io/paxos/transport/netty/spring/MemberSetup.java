@@ -3,6 +3,7 @@ package io.paxos.transport.netty.spring;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.base.PlainText;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
@@ -44,7 +45,7 @@ record MemberSetup(
         NettyTransportBuilder transport = NettyTransport.builder();
         Map<NodeId, Address> peers = properties.peers(list -> addPeers(list, transport));
         NodeId node = properties
-                .find("node", String.class, name -> idOf(name.strip(), peers))
+                .find("node", String.class, name -> idOf(PlainText.trim(name), peers))
                 .orElseThrow(
                         () -> new PropertyException("paxos.node: missing; a test needs @TemporaryNode instead", null));
         List<NodeId> voters =

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.spring;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
+import io.paxos.internal.base.PlainText;
 import io.paxos.transport.netty.admin.AdminServer;
 import io.paxos.transport.netty.admin.AdminServerBuilder;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
@@ -96,7 +97,7 @@ final class PortBeans {
     /** A temporary member takes a free port on loopback. */
     private <B> @Nullable B addressOf(String kind, BiFunction<String, Integer, B> builder) {
         String host =
-                properties.find(kind + "-host", String.class, String::strip).orElse(LOOPBACK);
+                properties.find(kind + "-host", String.class, PlainText::trim).orElse(LOOPBACK);
         return properties
                 .findNumber(
                         kind + "-port",

@@ -99,7 +99,7 @@ class AdminChangesTest {
                 exchange("POST", "/failed-command", AUTHORIZED, "7").startsWith("400 ERR INVALID expected [GROUP N]"));
         assertEquals("413 the body exceeds 16 KiB", exchange("POST", "/members", AUTHORIZED, "x".repeat(20_000)));
         assertTrue(exchange("POST", "/members", "Transfer-Encoding: chunked\r\n", "")
-                .startsWith("411 "));
+                .startsWith("400 "));
     }
 
     @Test
@@ -128,7 +128,7 @@ class AdminChangesTest {
                 "401 NOPERM the secret is missing or wrong",
                 exchange("POST", "/leader", "Authorization: Bearer other\r\n" + AUTHORIZED, "n1"));
         assertEquals(
-                "411 send the body with one Content-Length header",
+                "400 the request is malformed; this port speaks HTTP/1.1 without TLS",
                 exchange("POST", "/leader", AUTHORIZED + "Content-Length: 0\r\n", "n1"));
     }
 

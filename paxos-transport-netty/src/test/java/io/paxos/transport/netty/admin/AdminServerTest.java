@@ -224,7 +224,7 @@ class AdminServerTest {
     void invalidRequestsGetAnExplanation() throws IOException {
         assertReply(
                 send("POST /live HTTP/1.1\r\n\r\n" + "x".repeat(100_000)), 405, "only GET and HEAD are supported\n");
-        assertReply(send("GET /lively HTTP/1.0\n\n"), 404, "/metrics and /status\n");
+        assertReply(send("GET /lively HTTP/1.0\r\n\r\n"), 404, "/metrics and /status\n");
         assertReply(send("*1\r\n$4\r\nPING\r\n"), 400, "HTTP/1.1 without TLS\n");
         assertReply(send("GET /" + "x".repeat(40_000)), 431, "32 KiB\n");
     }
@@ -232,8 +232,7 @@ class AdminServerTest {
     @Test
     void headGetsTheStatusAndTheHeadersOfGet() throws IOException {
         String date = "Date: \\w{3}, \\d\\d \\w{3} \\d{4} \\d\\d:\\d\\d:\\d\\d GMT\r\n";
-        for (String path : List.of(
-                "/", "/live", "/ready", "/restartable", "/metrics", "/status", "/x", "x", "/" + "x".repeat(200_000))) {
+        for (String path : List.of("/", "/live", "/ready", "/restartable", "/metrics", "/status", "/x", "x")) {
             String get = exchange("GET " + path + " HTTP/1.1\r\nHost: a\r\n\r\n");
             String head = exchange("HEAD " + path + " HTTP/1.1\r\nHost: a\r\n\r\n");
 

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.internal.connect;
 
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.base.jvm.PrivilegedPortException;
 import java.io.IOException;
 import java.net.BindException;
@@ -98,6 +99,6 @@ public final class FailureText {
     /** Shortens text from another process and replaces its control characters, so that it cannot forge log lines. */
     public static String printable(String text) {
         String shortened = text.length() > LENGTH_MAX ? text.substring(0, LENGTH_MAX) + "..." : text;
-        return shortened.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
+        return PlainText.oneLine(shortened);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.operator;
 
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.base.admission.RefusalTexts;
 
 /**
@@ -51,7 +52,7 @@ public record MemberReply(Kind kind, String text) {
 
     /** Keeps the text on one line, because it may quote a path or an exception. */
     static MemberReply of(Kind kind, String text) {
-        return new MemberReply(kind, text.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " "));
+        return new MemberReply(kind, PlainText.oneLine(text));
     }
 
     boolean isInProgress() {

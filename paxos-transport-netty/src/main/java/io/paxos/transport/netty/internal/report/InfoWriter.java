@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.report;
 
+import io.paxos.internal.base.PlainText;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the fields of {@code INFO} with their types, and writes them in the format of Redis or as JSON. */
 public final class InfoWriter {
-    /** Any character at which some client ends a line. */
-    private static final Pattern LINE_BREAK = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
-
     private static final Pattern NOT_IN_NAME = Pattern.compile("[^\\w.-]");
 
     private final StringBuilder text = new StringBuilder();
@@ -72,7 +70,7 @@ public final class InfoWriter {
         fields.put(name, value);
         text.append(NOT_IN_NAME.matcher(name).replaceAll("_"))
                 .append(':')
-                .append(withNamedParts(LINE_BREAK.matcher(formatted).replaceAll(" ")))
+                .append(withNamedParts(PlainText.oneLine(formatted)))
                 .append("\r\n");
     }
 

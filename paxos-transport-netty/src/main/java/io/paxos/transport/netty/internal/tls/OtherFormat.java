@@ -32,6 +32,9 @@ final class OtherFormat {
         if (DER.matcher(head).matches()) {
             return "it is in DER format; convert it with openssl x509 -inform der, or openssl pkey -inform der";
         }
+        if (text.contains("-\0B\0E\0G\0I\0N")) {
+            return "it is in UTF-16; save the file as UTF-8";
+        }
         // These are five dashes in Base64, as in the manifest of a Kubernetes secret.
         if (text.startsWith("LS0tLS")) {
             return "it is encoded in Base64 a second time; decode it with base64 -d";

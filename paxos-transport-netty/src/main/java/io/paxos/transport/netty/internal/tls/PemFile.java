@@ -7,7 +7,6 @@ import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.connect.SmallFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +51,8 @@ public final class PemFile {
     PemFile(String name, byte[] bytes) throws IOException {
         this.name = name;
         this.bytes = bytes;
-        String text = new String(bytes, charsetOf(bytes));
+        // PEM is ASCII. The rest of the file may have any bytes.
+        String text = new String(bytes, StandardCharsets.US_ASCII);
         Matcher begin = BEGIN.matcher(text);
         int end = 0;
         while (begin.find(end)) {
@@ -73,16 +73,6 @@ public final class PemFile {
         boolean isPipeOrDevice = Files.isReadable(path) && !Files.isDirectory(path) && !Files.isRegularFile(path);
         checkIo(!isPipeOrDevice, path + ": is not a regular file");
         return new PemFile(path.toString(), SmallFiles.read(path, BYTES_MAX));
-    }
-
-    /** Recognizes UTF-16, which Windows PowerShell writes, by the zero bytes in the first BEGIN line. */
-    private static Charset charsetOf(byte[] bytes) {
-        String raw = new String(bytes, StandardCharsets.ISO_8859_1);
-        int begin = raw.indexOf("-\0B\0E\0G\0I\0N");
-        if (begin < 0 || raw.contains("-BEGIN ")) {
-            return StandardCharsets.ISO_8859_1;
-        }
-        return begin % 2 == 0 ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE;
     }
 
     /** Returns all certificates in their order. The file must contain at least one. */

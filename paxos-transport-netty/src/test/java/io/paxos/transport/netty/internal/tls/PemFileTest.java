@@ -45,7 +45,17 @@ class PemFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE"})
+    void utf16IsNamed(String charset) throws IOException {
+        var saved = new PemFile("file", Files.readString(sample("p256-sec1")).getBytes(Charset.forName(charset)));
+
+        String message = assertThrows(IOException.class, saved::certificates).getMessage();
+
+        assertTrue(message.contains("it is in UTF-16; save the file as UTF-8"), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "windows-1252"})
     void textFromWindowsIsRead(String charset) throws IOException {
         PemFile original = PemFile.read(sample("p256-sec1"));
         String text = Files.readString(sample("p256-sec1")).replace("\n", " \r\n");

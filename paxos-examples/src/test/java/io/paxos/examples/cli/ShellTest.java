@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.demo;
+package io.paxos.examples.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
