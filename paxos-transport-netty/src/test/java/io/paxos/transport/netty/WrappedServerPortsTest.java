@@ -49,7 +49,7 @@ class WrappedServerPortsTest {
     void theAdminServerShowsAWrappedNode() throws IOException {
         try (var cluster = echoingNode();
                 var admin = AdminServer.on("127.0.0.1", 0)
-                        .node(Wrappers.recording(PaxosNode.class, cluster.leader(), calls))
+                        .server(Wrappers.recording(PaxosNode.class, cluster.leader(), calls))
                         .start()) {
             assertTrue(get(admin, "/status").contains("\"leading\""));
             assertTrue(get(admin, "/metrics").contains("paxos_live"));
@@ -64,7 +64,7 @@ class WrappedServerPortsTest {
                 .start()) {
             PaxosHost<?> wrapper =
                     Wrappers.recording(PaxosHost.class, cluster.hosts().get(0), calls);
-            try (var admin = AdminServer.on("127.0.0.1", 0).host(wrapper).start();
+            try (var admin = AdminServer.on("127.0.0.1", 0).server(wrapper).start();
                     var endpoint = NettyClientEndpoint.on("127.0.0.1", 0)
                             .gateways(wrapper.clients())
                             .start()) {
