@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All other settings have defaults:
  *
  * <ul>
- *   <li>Other ways to start: {@link #join}, {@link #rejoin}, {@link #restoring}, {@link #witness}
+ *   <li>Other ways to start: {@link #join}, {@link #restoring}, {@link #witness}
  *   <li>The placement: {@link #replicas}, {@link #zone}, {@link #stateBytesMax}, {@link #leaderWait}
  *   <li>Each group: {@link #eachReplica(Consumer)}, {@link #whileLeading(BiFunction)}
  *   <li>Shared resources: {@link #sharedForce}, {@link #backlogBytesMax}, {@link #incomingReplicasMax},
@@ -69,7 +69,6 @@ public final class HostBuilder<M extends StateMachine> {
     int replicas = 3;
     boolean formatIfEmpty;
     boolean join;
-    boolean rejoin;
     boolean restoring;
     boolean witness;
     final CommitTimeOptions time = new CommitTimeOptions();
@@ -169,15 +168,6 @@ public final class HostBuilder<M extends StateMachine> {
      */
     public HostBuilder<M> join(boolean join) {
         this.join = join;
-        return this;
-    }
-
-    /**
-     * Lets a host that has lost its directory return, as {@code --rejoin} does. It starts as with {@link #join}.
-     * {@link PaxosHost#replaceHost(NodeId, Duration)} then gives its votes back. No effect on a directory with data.
-     */
-    public HostBuilder<M> rejoin(boolean rejoin) {
-        this.rejoin = rejoin;
         return this;
     }
 

@@ -99,7 +99,7 @@ final class HostSetup implements HostConfiguration.Nodes {
         directory = NodeSetup.requirePresent("directory", builder.directory);
         transport = NodeSetup.requirePresent("transport", builder.transport);
         formatIfEmpty = builder.formatIfEmpty;
-        join = builder.join || builder.rejoin;
+        join = builder.join;
         hosts = InvalidSettingException.checking(
                 "hosts", () -> plannedHosts(NodeSetup.requirePresent("hosts", builder.hosts), builder.zones));
         eachReplica = builder.eachReplica;
@@ -240,7 +240,6 @@ final class HostSetup implements HostConfiguration.Nodes {
                 .anyMatch(Objects::nonNull);
         if (setsOwnPart
                 || replica.join
-                || replica.rejoin
                 || !replica.learners.isEmpty()
                 || !replica.preferredLeaders.isEmpty()
                 || !(replica.quorums instanceof QuorumSystem.Majority)) {

@@ -118,7 +118,7 @@ public final class MembershipChange {
 
     /**
      * Lets a voter that lost its data directory vote again with a new directory. Start the node with
-     * {@link NodeBuilder#rejoin}.
+     * {@link NodeBuilder#join}.
      */
     public MembershipChange replace(NodeId node) {
         return with(Edit.Kind.REPLACE, node);

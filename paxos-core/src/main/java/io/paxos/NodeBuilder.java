@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All other settings have defaults:
  *
  * <ul>
- *   <li>Members: {@link #autoJoin}, {@link #join}, {@link #rejoin}, {@link #learners}, {@link #quorums},
+ *   <li>Members: {@link #autoJoin}, {@link #join}, {@link #learners}, {@link #quorums},
  *       {@link #alpha}, {@link #witness}, {@link #witnessDropsLog}
  *   <li>The leader: {@link #preferredLeaders}, {@link #preferredLeaderWait}
  *   <li>Timing: {@link #heartbeat}, {@link #electionTimeout}, {@link #retransmit}, {@link #submitTimeout}
@@ -94,7 +94,6 @@ public final class NodeBuilder {
     int alpha = 1_024;
     boolean directWrites = true;
     boolean formatIfEmpty;
-    boolean rejoin;
     boolean join;
     boolean autoJoin;
     boolean witness;
@@ -345,28 +344,15 @@ public final class NodeBuilder {
     }
 
     /**
-     * Lets a voter whose directory was lost return <em>without a vote</em>. Default: false.
+     * Lets a node wait <em>without a vote</em> until {@link PaxosNode#changeMembership} gives it one. Default: false.
      *
-     * <p>The node applies the log and accepts commands. It must not vote, because it has forgotten its promises. The
-     * directory records this, so later starts do not need the setting. {@link MembershipChange#replace(NodeId)} gives
-     * the vote to the new directory. For a member that was added after the founding, this implies {@link #join}.
-     * <ul>
-     *   <li>If the directory is missing or has no journal, the node formats it.
-     *   <li>If the directory was formatted by mistake and has never voted, the node marks it as non-voting.
-     *   <li>If the directory has received its vote through a membership change, the setting has no effect.
-     *   <li>If the directory holds a founding voter's log, the start fails.
-     * </ul>
-     */
-    public NodeBuilder rejoin(boolean rejoin) {
-        this.rejoin = rejoin;
-        return this;
-    }
-
-    /**
-     * Lets a new node wait until {@link PaxosNode#changeMembership} adds it to a running cluster. Default: false.
+     * <p>A new node needs {@link MembershipChange#add(NodeId, String)}. A voter that has lost its directory needs
+     * {@link MembershipChange#replace(NodeId)}, because it has forgotten its promises. Meanwhile it applies the log and
+     * accepts commands.
      *
-     * <p>The node formats an empty directory, and never bootstraps a cluster. {@link #voters(List)} only names the
-     * members to ask. The setting has no effect once the node is a member, so it may stay.
+     * <p>The node formats an empty directory, and never bootstraps a cluster. A directory that was formatted by
+     * mistake, and has never voted, becomes one without a vote. {@link #voters(List)} only names the members to ask.
+     * The setting has no effect once the node is a member, so it may stay.
      */
     public NodeBuilder join(boolean join) {
         this.join = join;
@@ -889,7 +875,7 @@ public final class NodeBuilder {
      * @throws IllegalArgumentException if a value is missing or out of range, or if the state machine was used before
      * @throws NodeStartException if the transport cannot be opened, or the directory cannot be used. The directory may
      *     be unformatted, in use, damaged, or belong to another cluster or node. See also {@link #formatIfEmpty} and
-     *     {@link #rejoin}
+     *     {@link #join}
      */
     public PaxosNode start() {
         LocalNode node = LocalNode.prepare(NodeSetup.check(this));

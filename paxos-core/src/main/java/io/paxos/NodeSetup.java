@@ -61,8 +61,7 @@ final class NodeSetup {
         ClusterId cluster = requirePresent("cluster", builder.cluster);
         NodeId node = requirePresent("node", builder.node);
         List<NodeId> voters = requirePresent("voters", builder.voters);
-        // A member that was added later returns as it came, by asking the members that it lists.
-        boolean join = builder.join || (builder.rejoin && !voters.contains(node) && !builder.learners.contains(node));
+        boolean join = builder.join;
         AllowedRange.require("founding learners", builder.learners.size(), 0, builder.foundingLearnersMax);
         // A joining node may list only some of the voters, so the cluster's quorums may be invalid for its list.
         QuorumSystem quorums = join ? new QuorumSystem.Majority() : builder.quorums;
@@ -74,10 +73,10 @@ final class NodeSetup {
             throw new InvalidSettingException("directory: " + pathProblem, null, "directory");
         }
         Transport transport = requirePresent("transport", builder.transport);
-        String obstacle = new MemberChecks(node, plan, transport)
-                .firstStartObstacle(StartMode.of(join, builder.autoJoin), builder.rejoin);
+        String obstacle =
+                new MemberChecks(node, plan, transport).firstStartObstacle(StartMode.of(join, builder.autoJoin));
         if (obstacle != null && DirectoryProbes.isUnformatted(directory)) { // start() checks any other
-            throw NodeStarter.firstStartFailure(obstacle, join, builder.rejoin);
+            throw NodeStarter.firstStartFailure(obstacle, join);
         }
         String clientAddress = builder.clientAddress;
         NodeAddress.requireValid(clientAddress);
@@ -148,7 +147,6 @@ final class NodeSetup {
                 directory,
                 builder.directWrites,
                 builder.formatIfEmpty,
-                builder.rejoin,
                 clientAddress,
                 transport,
                 stateMachine,

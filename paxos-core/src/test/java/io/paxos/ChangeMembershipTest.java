@@ -196,11 +196,11 @@ class ChangeMembershipTest {
     }
 
     @Test
-    void aWipedVoterGetsItsVoteBackAndKeepsItAcrossARestartWithRejoin() {
+    void aWipedVoterGetsItsVoteBackAndKeepsItAcrossARestartWithJoin() {
         found(3);
         stop(3);
         Path empty = directory.resolve("empty");
-        start(3, builder -> builder.directory(empty).rejoin(true));
+        start(3, builder -> builder.directory(empty).join(true));
         completeUnderLoad(1, edit(1).replace(id(3)), 3);
         increment(3);
         stop(3);
@@ -208,7 +208,7 @@ class ChangeMembershipTest {
         cluster.start(3);
         awaitRole(3, NodeStatus.Role.REMOVED);
         stop(3, 1);
-        start(3, builder -> builder.directory(empty).rejoin(true));
+        start(3, builder -> builder.directory(empty).join(true));
         increment(3);
     }
 
@@ -417,7 +417,7 @@ class ChangeMembershipTest {
         start(4, builder -> builder.join(false)
                 .voters(ids(2, 3, 4))
                 .directory(empty)
-                .rejoin(true));
+                .join(true));
         start(5, builder -> builder.voters(ids(2)).join(true));
         complete(2, edit(2).replace(id(4)).addLearner(id(5)));
         increment(5);

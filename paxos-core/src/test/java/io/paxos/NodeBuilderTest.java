@@ -67,10 +67,6 @@ class NodeBuilderTest {
                         builder -> builder.learners("n3"),
                         "founding learners: n3 is one of the founding voters [n1, n2, n3]"),
                 mistake(
-                        builder -> builder.node("n4").learners("n4").rejoin(true),
-                        "rejoin: true, but n4 is one of the founding learners [n4], which have no vote to lose: call"
-                                + " formatIfEmpty(true) if its directory was lost"),
-                mistake(
                         builder -> builder.submitTimeout(Duration.ZERO),
                         "submitTimeout: PT0S is outside the allowed range PT0.001S..PT24H"),
                 mistake(
@@ -224,7 +220,7 @@ class NodeBuilderTest {
                         "cluster=orders, node=n1, voters=[n1, n2, n3], learners=[], quorums=majority, alpha=1024,"
                                 + " directory="
                                 + Path.of("data", "n1")
-                                + ", directWrites=true, formatIfEmpty=false, rejoin=false, transport="),
+                                + ", directWrites=true, formatIfEmpty=false, transport="),
                 text);
         assertTrue(
                 text.endsWith("submitTimeout=PT10S, heartbeat=PT0.05S, electionTimeoutMin=PT0.3S,"

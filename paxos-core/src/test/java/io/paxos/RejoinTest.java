@@ -47,7 +47,7 @@ class RejoinTest {
     }
 
     private static PaxosNode rejoin(TestCluster<RecordingMachine> cluster) {
-        return cluster.start(3, new RecordingMachine(), builder -> builder.rejoin(true));
+        return cluster.start(3, new RecordingMachine(), builder -> builder.join(true));
     }
 
     @Test
@@ -155,9 +155,7 @@ class RejoinTest {
     void aVotersDirectoryDoesNotLoseItsVote() {
         try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
             cluster.stop(cluster.node(3));
-            NodeStartException refused = assertThrows(NodeStartException.class, () -> rejoin(cluster));
-            assertTrue(refused.getMessage().contains("holds the log of a voter of founding"), refused.getMessage());
-            cluster.start(3).awaitReady(TIMEOUT);
+            rejoin(cluster).awaitReady(TIMEOUT);
             assertEquals(NodeStatus.Role.FOLLOWER, cluster.node(3).status().role());
         }
     }
@@ -172,9 +170,9 @@ class RejoinTest {
                 .formatIfEmpty(true)
                 .transport(new InProcessNetwork().transport(new NodeId(1)))
                 .stateMachine(new RecordingMachine())
-                .rejoin(true);
+                .join(true);
         assertEquals(
-                "rejoin: true, but n1 is the only voter, so no other member can provide the log. If the cluster has"
+                "join: true, but n1 is the only voter, so no other member can provide the log. If the cluster has"
                         + " more members by now, list those as the voters instead",
                 assertThrows(IllegalArgumentException.class, builder::prepare).getMessage());
     }
@@ -204,7 +202,7 @@ class RejoinTest {
     void theOnlyFounderReturnsIfItListsTheOtherMembers() throws Exception {
         try (var cluster = grownClusterWithoutItsFounder()) {
             PaxosNode founder =
-                    cluster.start(1, builder -> builder.voters("n2", "n3").rejoin(true));
+                    cluster.start(1, builder -> builder.voters("n2", "n3").join(true));
 
             assertRegainsItsVote(cluster, founder);
         }
@@ -222,7 +220,7 @@ class RejoinTest {
             assertTrue(reason.contains("Keep the other members among the voters, start with join"), reason);
             cluster.stop(refused);
 
-            assertRegainsItsVote(cluster, cluster.start(1, allMembers.andThen(builder -> builder.rejoin(true))));
+            assertRegainsItsVote(cluster, cluster.start(1, allMembers.andThen(builder -> builder.join(true))));
         }
     }
 
@@ -247,8 +245,13 @@ class RejoinTest {
         try (var cluster = TestCluster.builder(RecordingMachine::new).build()) {
             PaxosNode follower = rejoin(cluster);
             assertEquals(
-                    List.of("follows without a vote, and no member has answered yet; asking [n1, n2]"),
+                    List.of("waits to be added: run `member add n3 HOST:PORT` on a member; asking [n1, n2]"),
                     follower.health().reasons());
+
+            cluster.stop(follower);
+            assertEquals(
+                    List.of("follows without a vote, and no member has answered yet; asking [n1, n2]"),
+                    cluster.start(3).health().reasons());
         }
     }
 
@@ -259,9 +262,6 @@ class RejoinTest {
                 .configure(HookedMachine::useShortTimeouts)
                 .build()) {
             Internals.format(cluster.directory(1), new ClusterId("test"), new NodeId(1));
-            assertThrows(
-                    IllegalArgumentException.class,
-                    () -> cluster.start(1, new HookedMachine(), builder -> builder.rejoin(true)));
             assertThrows(
                     IllegalArgumentException.class,
                     () -> cluster.start(1, new HookedMachine(), builder -> builder.join(true)));

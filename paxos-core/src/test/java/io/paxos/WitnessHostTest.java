@@ -213,7 +213,7 @@ class WitnessHostTest {
             hosts.stop(hosts.host(2));
             Files.move(hosts.directory(2), files.resolve("lost"));
             PaxosHost<KeyedCounters> witness =
-                    hosts.start(2, host -> host.rejoin(true).witness(true));
+                    hosts.start(2, host -> host.join(true).witness(true));
 
             awaitReason(hosts, witness, "n2 runs as a witness, but is planned as a full host");
             Throwable refused = assertThrows(

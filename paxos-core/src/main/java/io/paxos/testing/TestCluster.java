@@ -250,8 +250,7 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
         kill(node);
         directories.delete(id);
         boolean votes = leader().status().membership().voters().contains(id);
-        PaxosNode replacement =
-                start(id.number(), builder -> builder.join(!votes).rejoin(votes));
+        PaxosNode replacement = start(id.number(), builder -> builder.join(true));
         if (votes) {
             changeMembers(change -> change.replace(id));
         }

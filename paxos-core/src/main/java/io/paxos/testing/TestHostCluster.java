@@ -274,7 +274,7 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
         kill(host);
         directories.delete(id);
         PaxosHost<M> replacement =
-                start(id.number(), builder -> builder.hosts(contacts()).rejoin(true));
+                start(id.number(), builder -> builder.hosts(contacts()).join(true));
         changeLayout("replace " + id, through -> through.replaceHost(id, timeout));
         return awaitReady(replacement);
     }

@@ -170,18 +170,6 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     }
 
     /**
-     * Same as {@link #withValidation}.
-     *
-     * @deprecated use {@link #withValidation}, because a <em>check</em> also votes on a transaction. This method
-     *     stays available
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // the annotation is not on the class path
-    public ValueMachine<S, C, R, Q, A> withCheck(Consumer<? super C> check) {
-        return withValidation(check);
-    }
-
-    /**
      * Returns a machine with another {@linkplain StateMachine#release release}. {@link Codecs#withReleases} declares
      * which commands need it.
      *

@@ -110,14 +110,6 @@ class TypedLogTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void withCheckStillKeepsACommandOutOfTheLog() {
-        var machine = Sums.machine().withCheck(amount -> Math.toIntExact(amount));
-
-        assertThrows(ArithmeticException.class, () -> machine.validate(Codec.LONG.encode(Long.MAX_VALUE)));
-    }
-
-    @Test
     void anUndecodableResultCountsAsApplied() {
         Codec<Long> unreadable = Codec.of(Codec.LONG::encode, bytes -> null);
         try (var cluster = TestCluster.of(1, Sums::machine)) {

@@ -157,9 +157,7 @@ final class JournalDirectory implements Closeable {
                 throw new JournalException(
                         JournalException.Kind.ALREADY_FORMATTED,
                         "journal directory " + storage + ": holds the log of a voter of founding "
-                                + identity.founding().id()
-                                + ". Start without rejoin to keep its vote. To give up the vote, move the"
-                                + " directory away and rejoin with an empty one");
+                                + identity.founding().id());
             }
             directory.writeIdentity(identity.withoutVote());
         }

@@ -62,7 +62,6 @@ public final class KvServer implements AutoCloseable {
      *
      * @param groups null if the server has one log
      * @param dataDirectory the node's directory; it is formatted if it is empty or absent
-     * @param rejoin whether the directory replaces a lost one, so that the node follows without a vote
      * @param join whether the node waits to be added to a running cluster
      * @param advertisedAddress the member address to announce; null for the entry in {@code cluster}
      * @param host the address for clients
@@ -82,7 +81,6 @@ public final class KvServer implements AutoCloseable {
             GroupOptions.@Nullable Settings groups,
             List<NodeId> preferredLeaders,
             Path dataDirectory,
-            boolean rejoin,
             boolean join,
             @Nullable Address advertisedAddress,
             DeploymentOptions deployment,

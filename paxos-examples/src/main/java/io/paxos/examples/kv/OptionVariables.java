@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import io.paxos.examples.cli.FormerRejoinOption;
 import io.paxos.examples.cli.OptionSwitch;
 import io.paxos.internal.base.PlainText;
 import io.paxos.transport.netty.internal.connect.ServiceLinks;
@@ -141,7 +142,8 @@ public final class OptionVariables {
 
     private static Stream<OptionSpec> optionsOf(CommandSpec server) {
         return server.options().stream()
-                .filter(option -> !option.hidden() && !HELP_WORDS.contains(option.longestName()));
+                .filter(option -> !option.hidden() || option.longestName().equals(FormerRejoinOption.NAME))
+                .filter(option -> !HELP_WORDS.contains(option.longestName()));
     }
 
     private static boolean isAmong(List<String> arguments, OptionSpec option) {

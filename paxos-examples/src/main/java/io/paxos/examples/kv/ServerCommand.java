@@ -9,6 +9,7 @@ import io.paxos.NodeBuilder;
 import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.FormerRejoinOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.Main.OperatorException;
@@ -72,8 +73,8 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(names = "--buffered-writes")
     private boolean bufferedWrites;
 
-    @Option(names = "--rejoin")
-    private boolean rejoin;
+    @Mixin
+    private FormerRejoinOption rejoin = new FormerRejoinOption();
 
     @Option(names = "--join")
     private boolean join;
@@ -173,17 +174,16 @@ public final class ServerCommand implements Callable<Integer> {
 
     /** Checks the options and starts the server. */
     KvServer start() throws IOException, OperatorException {
+        rejoin.refuse();
         checkRanges();
         StoreBound storeBound = store.bound(data);
         ClusterOption members = readFlags("--", () -> cluster.withLearners(learners));
-        // A member that was added later is not listed in --cluster. For such a node, --rejoin implies --join.
-        join |= rejoin && advertise != null && !members.addresses().containsKey(id);
         Address ownAddress = checkMembers(members);
         String memberHost = Objects.requireNonNullElse(advertise, ownAddress).host();
         OptionVariables.warnAboutUnknown(System.getenv(), spec);
         GroupOptions.Settings hostSettings = groups.settings(members, new Address(host, port), memberHost);
         if (hostSettings != null) {
-            boolean isFounding = !join && !rejoin && !DataDirectory.hasReplicas(data);
+            boolean isFounding = !join && !DataDirectory.hasReplicas(data);
             hostSettings.check(HostCapacity.ofThisProcess(), members.voters().size(), store.isOnDisk(data), isFounding);
         }
         long snapshotEveryBytes = store.snapshotEveryBytes(data, groups.isEnabled());
@@ -194,7 +194,6 @@ public final class ServerCommand implements Callable<Integer> {
                 hostSettings,
                 preferredLeaders(),
                 data,
-                rejoin,
                 join,
                 advertise,
                 deployment,
@@ -292,7 +291,7 @@ public final class ServerCommand implements Callable<Integer> {
         boolean isFirstStart = deployment.checkDirectory(data, groups.isEnabled());
         join |= groups.founding().mustJoin(members, isFirstStart);
         boolean mustBeListed = !join && isFirstStart;
-        validateFlags(() -> checkProtocol(members, mustBeListed && !rejoin));
+        validateFlags(() -> checkProtocol(members, mustBeListed));
         Address ownAddress = members.addresses().getOrDefault(id, mustBeListed ? null : advertise);
         if (ownAddress == null) {
             throw new BadFlagException("--id: " + id + " is not among the cluster's " + cluster.voters()
@@ -301,12 +300,8 @@ public final class ServerCommand implements Callable<Integer> {
                             ? "; to join a running cluster, use --join and --advertise"
                             : "; set its member address with --advertise"));
         }
-        if ((join || rejoin) && members.voters().equals(List.of(id)) && isFirstStart) {
-            throw new BadFlagException(
-                    (join ? "--join" : "--rejoin") + ": --cluster must name another member, which provides the log");
-        }
-        if (rejoin && members.learners().contains(id)) {
-            throw new BadFlagException("--rejoin: " + id + " is a learner and has no vote to lose; omit this option");
+        if (join && members.voters().equals(List.of(id)) && isFirstStart) {
+            throw new BadFlagException("--join: --cluster must name another member, which provides the log");
         }
         Address bound = deployment.listenAddressOr(ownAddress);
         if (bound.port() == port && bound.host().equals(host)) {

@@ -15,6 +15,7 @@ import io.paxos.StateMachine;
 import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.FormerRejoinOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.examples.kv.Main.OperatorException;
@@ -76,8 +77,8 @@ final class WitnessCommand implements Callable<Integer> {
     @Option(names = "--join")
     private boolean join;
 
-    @Option(names = "--rejoin")
-    private boolean rejoin;
+    @Mixin
+    private FormerRejoinOption rejoin = new FormerRejoinOption();
 
     @Option(names = "--log-bytes-max", paramLabel = "N", defaultValue = "4294967296")
     private long logBytesMax;
@@ -125,9 +126,10 @@ final class WitnessCommand implements Callable<Integer> {
     }
 
     private ClusterOption validate() throws OperatorException {
+        rejoin.refuse();
         ClusterOption members = readFlags(() -> cluster.withLearners(learners));
         Address listed = cluster.addresses().get(id);
-        if ((listed == null) == (advertise == null) || (listed == null && !join && !rejoin)) {
+        if ((listed == null) == (advertise == null) || (listed == null && !join)) {
             throw new BadFlagException("--id: either list " + id + " in --cluster, or pass --join and --advertise");
         }
         OptionRange.require("--log-bytes-max", logBytesMax, 1 << 20, 1L << 50);
@@ -144,7 +146,7 @@ final class WitnessCommand implements Callable<Integer> {
                 .listenAddressOr(Objects.requireNonNullElse(listed, advertise))
                 .port()));
         boolean isFirstStart = deployment.checkDirectory(data, founding.isEnabled());
-        join |= rejoin || founding.mustJoin(members, isFirstStart);
+        join |= founding.mustJoin(members, isFirstStart);
         return members;
     }
 

@@ -6,6 +6,7 @@ import io.paxos.NodeEnd;
 import io.paxos.examples.admin.AdminOptions;
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
+import io.paxos.examples.cli.FormerRejoinOption;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.lock.LockServer;
 import io.paxos.model.NodeId;
@@ -46,14 +47,15 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--join")
     private boolean join;
 
-    @Option(names = "--rejoin")
-    private boolean rejoin;
+    @Mixin
+    private FormerRejoinOption rejoin = new FormerRejoinOption();
 
     @Mixin
     AdminOptions admin = new AdminOptions();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        rejoin.refuse();
         admin.apply(List.of(port));
         try (AdminServer adminServer =
                         admin.isEnabled() ? admin.open(builder -> builder.application("paxos-lock")) : null;
@@ -79,7 +81,6 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
                         NodeId.parse(id),
                         ClusterOption.parse(cluster).addressTexts(),
                         data)
-                .join(join)
-                .rejoin(rejoin);
+                .join(join);
     }
 }

@@ -80,7 +80,7 @@ class AdminCommandsTest {
                 4, CommandRun.of("status", urls()).assertSucceeded().lines().count());
         cluster.stop(cluster.node(3));
         PaxosNode empty = cluster.start(
-                3, new LockTable(), node -> node.directory(home.resolve("new")).rejoin(true));
+                3, new LockTable(), node -> node.directory(home.resolve("new")).join(true));
         servers.get(3).attach(empty);
         cluster.await(
                 "status advises against a restart",

@@ -151,7 +151,7 @@ class GroupCommandsTest {
         assertHas(
                 "group 4: n3 is unreachable \\(leader n[14], voters n1,n3,n4\\)", operator.await("status @1,@3,@4", 3));
         Files.move(home.resolve("n3"), home.resolve("lost"));
-        embed(2, List.of("--rejoin"));
+        embed(2, List.of("--join"));
         KvCluster.await(
                 "lost votes", () -> operator.run("status @1,@3,@4").out().contains("group 4: n3 has lost its vote"));
         operator.await("status @1,@3,@4", 5);

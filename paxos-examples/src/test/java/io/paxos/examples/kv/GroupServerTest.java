@@ -411,7 +411,7 @@ class GroupServerTest {
 
             hosts.stop(3);
             Files.move(hosts.directory(3), home.resolve("lost"));
-            hosts.embed(3, "--rejoin");
+            hosts.embed(3, "--join");
             KvCluster.await("the lost vote", () -> hosts.ask(3, "GET " + key).equals(moved));
             hosts.host(1).replaceHost(new NodeId(3), KvHosts.TIMEOUT).join();
             KvCluster.await("the new vote", () -> hosts.ask(3, "GET " + key).equals("$1 2"));

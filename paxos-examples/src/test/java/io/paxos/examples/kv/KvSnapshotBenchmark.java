@@ -129,7 +129,7 @@ final class KvSnapshotBenchmark {
         // Let the file system finish the deletions, so that they do not slow down the measured catch-up.
         new ProcessBuilder("sync").start().waitFor();
         List<String> rejoin = new ArrayList<>(options);
-        rejoin.add("--rejoin");
+        rejoin.add("--join");
         measured(what, () -> {
             long begun = System.nanoTime();
             cluster.start(emptied, rejoin);

@@ -65,7 +65,7 @@ class MembershipIT {
         int lost = followerAmong(OLD);
         measure("kill a voter", () -> cluster.kill(lost));
         cluster.wipe(lost);
-        cluster.start(lost, List.of(TIMING, "--rejoin"));
+        cluster.start(lost, List.of(TIMING, "--join"));
         cluster.awaitReady(lost);
         measure("replace the wiped voter", () -> cluster.member(lost, "replace " + id(lost))
                 .assertSucceeded());

@@ -91,7 +91,7 @@ class MonitoringTest {
         cluster.makeLeader(0);
         cluster.stop(2);
         cluster.wipe(2);
-        cluster.embed(2, List.of("--admin-port=" + adminPorts[2], "--rejoin", "--store-bytes-max=50"));
+        cluster.embed(2, List.of("--admin-port=" + adminPorts[2], "--join", "--store-bytes-max=50"));
         await(2, "/ready", 200, "");
 
         await(2, "/admitted", 503, "this node waits for member replace");

@@ -109,11 +109,11 @@ class OptionVariablesTest {
 
     @Test
     void keywordsHaveAnyCaseAndSwitchesThreeSpellings() {
-        ParseResult parsed = parse(environment("STORE=Disk", "JOIN=Yes", "REJOIN=OFF"), "server", "--no-format=on");
+        ParseResult parsed = parse(environment("STORE=Disk", "JOIN=Yes", "LOG_READS=OFF"), "server", "--no-format=on");
 
         assertEquals(KvStoreOptions.Medium.DISK, parsed.matchedOptionValue("--store", null));
         assertTrue(parsed.matchedOptionValue("--join", false));
-        assertFalse(parsed.matchedOptionValue("--rejoin", true));
+        assertFalse(parsed.matchedOptionValue("--log-reads", true));
         assertTrue(parsed.matchedOptionValue("--no-format", false));
         assertTrue(CommandRun.of(environment("LOG_FORMAT=JSON", "PORT=x"), "server")
                 .err()

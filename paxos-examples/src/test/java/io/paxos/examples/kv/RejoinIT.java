@@ -35,7 +35,7 @@ class RejoinIT {
             assertEquals("no", cluster.info(LOST, "ready"));
             cluster.kill(LOST);
 
-            cluster.start(LOST, List.of("--rejoin"));
+            cluster.start(LOST, List.of("--join"));
             cluster.awaitReady(LOST);
             assertEquals("follower_without_vote", cluster.info(LOST, "role"));
             clients.awaitProgress();

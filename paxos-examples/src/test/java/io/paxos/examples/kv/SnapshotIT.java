@@ -80,7 +80,7 @@ class SnapshotIT {
         cluster.kill(AWAY);
         cluster.wipe(AWAY);
         Files.delete(cluster.log(AWAY).toPath());
-        cluster.start(AWAY, List.of("--rejoin", OPTIONS.get(0), OPTIONS.get(1)));
+        cluster.start(AWAY, List.of("--join", OPTIONS.get(0), OPTIONS.get(1)));
         cluster.awaitReady(AWAY);
         assertEquals("follower_without_vote", cluster.info(AWAY, "role"));
         assertTrue(received(cluster, AWAY));

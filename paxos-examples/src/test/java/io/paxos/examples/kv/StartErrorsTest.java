@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,8 +69,19 @@ class StartErrorsTest {
                         "--port=1",
                         "--data=" + home)
                 .assertFailed(2, "to join a running cluster, use --join");
-        CommandRun.of("server", "--id=n1", "--cluster=n1=127.0.0.1:2", "--rejoin", "--port=1", "--data=" + home)
+        CommandRun.of("server", "--id=n1", "--cluster=n1=127.0.0.1:2", "--join", "--port=1", "--data=" + home)
                 .assertFailed(2, "--cluster must name another member");
+    }
+
+    @Test
+    void theFormerOptionToReturnNamesJoin() {
+        String advice = "no longer exists; use --join";
+        String[] member = {"--id=n1", "--cluster=n1=127.0.0.1:2,n2=127.0.0.1:3", "--data=" + home};
+        CommandRun.of("server", "--port=1", member[0], member[1], member[2], "--rejoin")
+                .assertFailed(2, advice);
+        CommandRun.of("witness", member[0], member[1], member[2], "--rejoin").assertFailed(2, advice);
+        CommandRun.of(Map.of("PAXOS_KV_REJOIN", "true"), "server", "--port=1", member[0], member[1], member[2])
+                .assertFailed(2, advice);
     }
 
     @Test

@@ -77,7 +77,7 @@ final class WitnessBenchmark {
         assertTrue(write(A, 32 << 20), "writes without the witness");
         cluster.wipe(W);
         long begun = System.nanoTime();
-        cluster.startWitness(W, LIMIT, "--rejoin");
+        cluster.startWitness(W, LIMIT, "--join");
         cluster.member(A, "replace n3 --wait 600").assertSucceeded();
         print("a new witness votes", begun);
     }

@@ -38,7 +38,7 @@ class WitnessIT {
             write(cluster, client, B);
             cluster.wipe(W);
             int adminPort = KvCluster.freePorts(1)[0];
-            cluster.startWitness(W, "--rejoin", "--admin-port", Integer.toString(adminPort));
+            cluster.startWitness(W, "--join", "--admin-port", Integer.toString(adminPort));
             CommandRun replace = cluster.member(A, "replace n3");
             assertEquals(0, replace.exitCode(), replace::toString);
             String members = cluster.member(A, "list").out();

@@ -233,17 +233,7 @@ public final class NettyTransportBuilder {
 
     /** Sets the time limit for opening a TCP connection. Range: 10 ms to 1 hour. Default: 2 s. */
     public NettyTransportBuilder connectTimeout(Duration timeout) {
-        return connectTimeoutMillis(millisOf("connectTimeout", timeout, TransportLimits.TIMEOUT_MILLIS_MIN));
-    }
-
-    /**
-     * Sets {@link #connectTimeout} in milliseconds.
-     *
-     * @deprecated use {@link #connectTimeout}. This method stays available
-     */
-    @Deprecated
-    public NettyTransportBuilder connectTimeoutMillis(int millis) {
-        connectTimeoutMillis = millis;
+        connectTimeoutMillis = millisOf("connectTimeout", timeout, TransportLimits.TIMEOUT_MILLIS_MIN);
         return this;
     }
 
@@ -252,17 +242,7 @@ public final class NettyTransportBuilder {
      * 10 ms to 1 hour. Default: 3 s.
      */
     public NettyTransportBuilder helloTimeout(Duration timeout) {
-        return helloTimeoutMillis(millisOf("helloTimeout", timeout, TransportLimits.TIMEOUT_MILLIS_MIN));
-    }
-
-    /**
-     * Sets {@link #helloTimeout} in milliseconds.
-     *
-     * @deprecated use {@link #helloTimeout}. This method stays available
-     */
-    @Deprecated
-    public NettyTransportBuilder helloTimeoutMillis(int millis) {
-        helloTimeoutMillis = millis;
+        helloTimeoutMillis = millisOf("helloTimeout", timeout, TransportLimits.TIMEOUT_MILLIS_MIN);
         return this;
     }
 
@@ -271,17 +251,7 @@ public final class NettyTransportBuilder {
      * Default: 5 s.
      */
     public NettyTransportBuilder deadPeerTimeout(Duration timeout) {
-        return deadPeerMillis(millisOf("deadPeerTimeout", timeout, TransportLimits.DEAD_PEER_MILLIS_MIN));
-    }
-
-    /**
-     * Sets {@link #deadPeerTimeout} in milliseconds.
-     *
-     * @deprecated use {@link #deadPeerTimeout}. This method stays available
-     */
-    @Deprecated
-    public NettyTransportBuilder deadPeerMillis(int millis) {
-        deadPeerMillis = millis;
+        deadPeerMillis = millisOf("deadPeerTimeout", timeout, TransportLimits.DEAD_PEER_MILLIS_MIN);
         return this;
     }
 
@@ -291,18 +261,8 @@ public final class NettyTransportBuilder {
      */
     public NettyTransportBuilder reconnect(Duration min, Duration max) {
         int minMillis = millisOf("reconnect min", min, 1);
-        return reconnectMillis(minMillis, millisOf("reconnect max", max, minMillis));
-    }
-
-    /**
-     * Sets {@link #reconnect} in milliseconds.
-     *
-     * @deprecated use {@link #reconnect}. This method stays available
-     */
-    @Deprecated
-    public NettyTransportBuilder reconnectMillis(int min, int max) {
-        reconnectMillisMin = min;
-        reconnectMillisMax = max;
+        reconnectMillisMax = millisOf("reconnect max", max, minMillis);
+        reconnectMillisMin = minMillis;
         return this;
     }
 

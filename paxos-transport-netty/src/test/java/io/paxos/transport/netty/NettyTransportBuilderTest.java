@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // The setters in milliseconds must keep working.
 class NettyTransportBuilderTest {
     private static final NodeId N2 = new NodeId(2);
 
@@ -38,11 +37,15 @@ class NettyTransportBuilderTest {
                 "unidentifiedConnectionsMax: 0 is outside the allowed range 1..65536",
                 b -> b.unidentifiedConnectionsMax(0));
         table.put("ioThreads: 65 is outside the allowed range 1..64", b -> b.ioThreads(65));
-        table.put("connectTimeoutMillis: 9 is outside the allowed range 10..3600000", b -> b.connectTimeoutMillis(9));
-        table.put("helloTimeoutMillis: 0 is outside the allowed range 10..3600000", b -> b.helloTimeoutMillis(0));
-        table.put("deadPeerMillis: 999 is outside the allowed range 1000..3600000", b -> b.deadPeerMillis(999));
-        table.put("reconnectMillisMin: 0 is outside the allowed range 1..3600000", b -> b.reconnectMillis(0, 5));
-        table.put("reconnectMillisMax: 5 is outside the allowed range 6..3600000", b -> b.reconnectMillis(6, 5));
+        table.put(
+                "connectTimeout: PT0.009S is outside the allowed range PT0.01S..PT1H",
+                b -> b.connectTimeout(Duration.ofMillis(9)));
+        table.put(
+                "deadPeerTimeout: PT0.999S is outside the allowed range PT1S..PT1H",
+                b -> b.deadPeerTimeout(Duration.ofMillis(999)));
+        table.put(
+                "reconnect min: PT0S is outside the allowed range PT0.001S..PT1H",
+                b -> b.reconnect(Duration.ZERO, Duration.ofMillis(5)));
         table.put("peers: 'n1=a' is not of the form n1=host:port or n1=[IPv6 address]:port", b -> b.peers("n1=a"));
         table.put("peers: ' ,' is not of the form n1=host:port; the list is empty", b -> b.peers(" ,"));
         table.put("peers: n1 appears twice", b -> b.peers("n1=a:1,n1=b:1"));
@@ -69,22 +72,11 @@ class NettyTransportBuilderTest {
     }
 
     @Test
-    void peerListAndDurationsEqualTheSingleSettings() {
-        NettyTransport single = NettyTransport.builder()
-                .peer(N1, "a", 1)
-                .peer(N2, "::1", 2)
-                .connectTimeoutMillis(1_000)
-                .helloTimeoutMillis(2_000)
-                .deadPeerMillis(3_000)
-                .reconnectMillis(4, 5)
-                .build();
-        NettyTransport listed = NettyTransport.builder()
-                .peers("n1=a:1, n2 = [::1]:2")
-                .connectTimeout(Duration.ofSeconds(1))
-                .helloTimeout(Duration.ofSeconds(2))
-                .deadPeerTimeout(Duration.ofSeconds(3))
-                .reconnect(Duration.ofMillis(4), Duration.ofMillis(5))
-                .build();
+    void aPeerListEqualsTheSinglePeers() {
+        NettyTransport single =
+                NettyTransport.builder().peer(N1, "a", 1).peer(N2, "::1", 2).build();
+        NettyTransport listed =
+                NettyTransport.builder().peers("n1=a:1, n2 = [::1]:2").build();
         assertEquals(single.toString(), listed.toString());
         assertEquals(Optional.of(Set.of(N1, N2)), listed.addressedNodes());
     }

@@ -36,7 +36,6 @@ public record CheckedConfiguration(
         Path directory,
         boolean directWrites,
         boolean formatIfEmpty,
-        boolean rejoin,
         String clientAddress,
         Transport transport,
         StateMachine stateMachine,
@@ -101,7 +100,7 @@ public record CheckedConfiguration(
                 + plan.learners() + ", quorums=" + plan.quorums()
                 + ", alpha=" + plan.alpha() + ", directory=" + directory + ", directWrites=" + directWrites
                 + ", formatIfEmpty=" + formatIfEmpty
-                + ", rejoin=" + rejoin + (settings.joining() ? ", join=true" : "")
+                + (settings.joining() ? ", join=true" : "")
                 + (joinsAutomatically() ? ", autoJoin=true" : "")
                 + (clientAddress.isEmpty() ? "" : ", clientAddress=" + clientAddress)
                 + (time.isWanted() ? ", commitTime=true, clockErrorMax=" + time.errorMicrosMax() + " µs" : "")

@@ -327,7 +327,7 @@ public final class DetailedStatus implements NodeStatus {
 
     /**
      * Returns the last member that refused this node as not part of its founding. Either this node was never a member,
-     * or its directory was lost or formatted again. For the second case, see {@code NodeBuilder.rejoin}.
+     * or its directory was lost or formatted again. For the second case, see {@code NodeBuilder.join}.
      */
     public Optional<NodeId> refusedBy() {
         return Optional.ofNullable(status.refusedBy()).map(MemberId::node);

@@ -83,7 +83,7 @@ public record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) 
     }
 
     /** Returns why the node cannot start on a directory that belongs to no cluster yet, or null if it can. */
-    public @Nullable String firstStartObstacle(StartMode mode, boolean rejoin) {
+    public @Nullable String firstStartObstacle(StartMode mode) {
         boolean join = !mode.mayFound();
         if (mode == StartMode.AUTO_JOIN && !plan.voters().contains(self) && !plan.isLearner(self)) {
             return "node: " + self + " is not one of the voters " + plan.voters() + ". To add it, list it with its"
@@ -94,12 +94,8 @@ public record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) 
                     + (plan.learners().isEmpty() ? "" : ", nor of the founding learners " + plan.learners()) + ". "
                     + JOIN_ADVICE;
         }
-        if (rejoin && !join && plan.isLearner(self)) {
-            return "rejoin: true, but " + self + " is one of the founding learners " + plan.learners()
-                    + ", which have no vote to lose: call formatIfEmpty(true) if its directory was lost";
-        }
-        if ((join || rejoin) && plan.voters().equals(List.of(self))) {
-            return (join ? "join" : "rejoin") + ": true, but " + self
+        if (join && plan.voters().equals(List.of(self))) {
+            return "join: true, but " + self
                     + " is the only voter, so no other member can provide the log. If the cluster has more members by"
                     + " now, list those as the voters instead";
         }

@@ -156,12 +156,9 @@ public final class NodeStarter {
     private static void checkMembers(CheckedConfiguration configuration, DurableState recovered) {
         MemberChecks checks = MemberChecks.of(configuration);
         Founding founding = recovered.founding();
-        String obstacle = checks.firstStartObstacle(configuration.settings().startMode(), configuration.rejoin());
-        boolean rejoinsAsFoundingVoter = founding != null
-                && configuration.rejoin()
-                && founding.membership().isVoter(recovered.self());
-        if (obstacle != null && (founding == null || rejoinsAsFoundingVoter)) {
-            throw firstStartFailure(obstacle, configuration.settings().joining(), configuration.rejoin());
+        String obstacle = checks.firstStartObstacle(configuration.settings().startMode());
+        if (obstacle != null && founding == null) {
+            throw firstStartFailure(obstacle, configuration.settings().joining());
         }
         if (recovered.history() != null
                 || (founding != null && configuration.joinsAutomatically())
@@ -174,9 +171,9 @@ public final class NodeStarter {
     }
 
     /** Returns the exception for an obstacle to a member's first start. */
-    public static IllegalArgumentException firstStartFailure(String obstacle, boolean join, boolean rejoin) {
-        return join || rejoin
-                ? new InvalidSettingException(obstacle, null, rejoin ? "rejoin" : "join")
+    public static IllegalArgumentException firstStartFailure(String obstacle, boolean join) {
+        return join
+                ? new InvalidSettingException(obstacle, null, "join")
                 : new InvalidSettingException(obstacle, null, "node", "join");
     }
 
@@ -313,17 +310,16 @@ public final class NodeStarter {
     }
 
     private static NodeStart.Intent intentOf(CheckedConfiguration configuration, boolean isFormatted) {
-        boolean joins = configuration.settings().joining();
-        if (!joins && !configuration.rejoin()) {
+        if (!configuration.settings().joining()) {
             return configuration.formatIfEmpty() || configuration.joinsAutomatically()
                     ? NodeStart.Intent.FOUND
                     : NodeStart.Intent.RESTART;
         }
         StartMode mode = configuration.settings().startMode();
-        if (isFormatted && MemberChecks.of(configuration).firstStartObstacle(mode, configuration.rejoin()) != null) {
+        if (isFormatted && MemberChecks.of(configuration).firstStartObstacle(mode) != null) {
             return NodeStart.Intent.RESTART; // A start that checkMembers may refuse must leave the vote untouched.
         }
-        return configuration.rejoin() ? NodeStart.Intent.REJOIN : NodeStart.Intent.JOIN;
+        return NodeStart.Intent.JOIN;
     }
 
     private static NodeStartException formatFailure(Path directory, IOException failed) {

@@ -26,9 +26,7 @@ public record NodeStart(Storage directory, ClusterId cluster, NodeId node) {
         /** An empty directory becomes that of a founding member. */
         FOUND,
         /** The node gets a vote only by a membership change. A founding voter with its log keeps its vote. */
-        JOIN,
-        /** Like {@link #JOIN}, but the log of a founding voter is refused. */
-        REJOIN
+        JOIN
     }
 
     /** The state of the directory after {@link #prepare}. */
@@ -41,10 +39,10 @@ public record NodeStart(Storage directory, ClusterId cluster, NodeId node) {
 
     /** Formats an empty directory with this incarnation, or ends the vote of a log, as the intent requires. */
     public Preparation prepare(Intent intent, Incarnation incarnation) throws IOException {
-        boolean isVoteless = intent == Intent.JOIN || intent == Intent.REJOIN;
+        boolean isVoteless = intent == Intent.JOIN;
         if (SegmentedJournal.isFormatted(directory)) {
             if (isVoteless) {
-                renounceVote(intent);
+                renounceVote();
             }
             return Preparation.HAD_LOG;
         }
@@ -58,11 +56,11 @@ public record NodeStart(Storage directory, ClusterId cluster, NodeId node) {
         return Preparation.FORMATTED;
     }
 
-    private void renounceVote(Intent intent) throws IOException {
+    private void renounceVote() throws IOException {
         try {
             SegmentedJournal.renounceVote(directory, cluster, node);
         } catch (JournalException refused) {
-            if (intent == Intent.REJOIN || refused.kind() != JournalException.Kind.ALREADY_FORMATTED) {
+            if (refused.kind() != JournalException.Kind.ALREADY_FORMATTED) {
                 throw refused;
             }
         }

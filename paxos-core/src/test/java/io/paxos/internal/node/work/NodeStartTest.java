@@ -3,10 +3,8 @@ package io.paxos.internal.node.work;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.internal.host.placement.Placements;
-import io.paxos.internal.journal.JournalException;
 import io.paxos.internal.journal.MemoryStorage;
 import io.paxos.internal.journal.SurvivingLog;
 import io.paxos.internal.node.work.NodeStart.Intent;
@@ -25,7 +23,7 @@ class NodeStartTest {
     private final NodeStart start = new NodeStart(new MemoryStorage(), new ClusterId("c"), new NodeId(1));
 
     @ParameterizedTest
-    @CsvSource({"FOUND,RESTART,false", "JOIN,FOUND,true", "REJOIN,FOUND,true", "FOUND,JOIN,true", "FOUND,REJOIN,true"})
+    @CsvSource({"FOUND,RESTART,false", "JOIN,FOUND,true", "FOUND,JOIN,true"})
     void onlyADirectoryThatNeverJoinedMayVote(Intent first, Intent second, boolean isVoteless) throws IOException {
         assertEquals(Preparation.LACKS_LOG, start.prepare(Intent.RESTART, FIRST));
         assertEquals(Preparation.FORMATTED, start.prepare(first, FIRST));
@@ -34,12 +32,11 @@ class NodeStartTest {
     }
 
     @Test
-    void aFoundingVoterJoinsWithItsVoteAndCannotRejoin() throws IOException {
+    void aFoundingVoterJoinsWithItsVote() throws IOException {
         var group = Placements.founded(Placements.planned(1, 0, 1, 1)).groups().get(1);
         start.prepare(Intent.FOUND, FIRST);
         start.adopt(group.log().founding());
         assertEquals(Preparation.HAD_LOG, start.prepare(Intent.JOIN, FIRST));
-        assertThrows(JournalException.class, () -> start.prepare(Intent.REJOIN, FIRST));
         assertFalse(SurvivingLog.ownerOf(start.directory()).isVoteless());
     }
 }

@@ -94,7 +94,7 @@ public final class HostBackend implements KvBackend {
                 .restoring(groups.restoring())
                 .directory(settings.dataDirectory())
                 .formatIfEmpty(settings.deployment().mayFormat())
-                .join(settings.join() || settings.rejoin())
+                .join(settings.join())
                 .transport(transport)
                 .stateBytesMax(settings.storeBound().bytesMax(), KvStateMachine::storeBytes)
                 .dormantAfter(Duration.ZERO) // The size limit and the expiry of keys need the state of each replica.

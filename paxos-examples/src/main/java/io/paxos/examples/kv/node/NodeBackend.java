@@ -93,7 +93,6 @@ public final class NodeBackend implements KvBackend {
                 .directory(settings.dataDirectory())
                 .formatIfEmpty(settings.deployment().mayFormat())
                 .autoJoin(settings.deployment().joinsAutomatically())
-                .rejoin(settings.rejoin())
                 .join(settings.join())
                 .transport(transport)
                 .stateMachine(stateMachine)

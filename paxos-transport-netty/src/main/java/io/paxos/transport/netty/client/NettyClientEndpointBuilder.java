@@ -279,18 +279,8 @@ public final class NettyClientEndpointBuilder {
 
     /** Sets how long a client may take to send its hello, including TLS. Range: 10 ms to 1 hour. Default: 3 s. */
     public NettyClientEndpointBuilder helloTimeout(Duration timeout) {
-        return helloTimeoutMillis(
-                SettingRange.requireMillis("helloTimeout", timeout, Duration.ofMillis(10), Duration.ofHours(1)));
-    }
-
-    /**
-     * Sets {@link #helloTimeout} in milliseconds.
-     *
-     * @deprecated use {@link #helloTimeout}. This method stays available
-     */
-    @Deprecated
-    public NettyClientEndpointBuilder helloTimeoutMillis(int millis) {
-        helloTimeoutMillis = millis;
+        helloTimeoutMillis =
+                SettingRange.requireMillis("helloTimeout", timeout, Duration.ofMillis(10), Duration.ofHours(1));
         return this;
     }
 

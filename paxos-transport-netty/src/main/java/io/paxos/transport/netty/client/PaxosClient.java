@@ -180,17 +180,6 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
     }
 
     /**
-     * Same as {@link #log}.
-     *
-     * @deprecated use {@link #log}, which a host has too. This method stays available
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // the annotation is not on the class path
-    public PaxosClient group(int number) {
-        return log(number);
-    }
-
-    /**
      * Lists the groups, as {@link ReplicatedGroups#groupNumbers} describes. Every login may call this.
      *
      * @return fails with a {@link NoLeaderException} after the {@link PaxosClientBuilder#timeout}. In a cluster with

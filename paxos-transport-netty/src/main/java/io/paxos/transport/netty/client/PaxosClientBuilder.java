@@ -261,17 +261,7 @@ public final class PaxosClientBuilder {
 
     /** Sets how long a connection attempt may take, including TLS. Range: 10 ms to 1 hour. Default: 2 s. */
     public PaxosClientBuilder connectTimeout(Duration timeout) {
-        return connectTimeoutMillis(SettingRange.requireMillis("connectTimeout", timeout, Duration.ofMillis(10), HOUR));
-    }
-
-    /**
-     * Sets {@link #connectTimeout} in milliseconds.
-     *
-     * @deprecated use {@link #connectTimeout}. This method stays available
-     */
-    @Deprecated
-    public PaxosClientBuilder connectTimeoutMillis(int millis) {
-        connectTimeoutMillis = millis;
+        connectTimeoutMillis = SettingRange.requireMillis("connectTimeout", timeout, Duration.ofMillis(10), HOUR);
         return this;
     }
 
@@ -281,17 +271,7 @@ public final class PaxosClientBuilder {
      * election. Range: 10 ms to 1 hour. Default: 1 s.
      */
     public PaxosClientBuilder answerTimeout(Duration timeout) {
-        return answerMillis(SettingRange.requireMillis("answerTimeout", timeout, Duration.ofMillis(10), HOUR));
-    }
-
-    /**
-     * Sets {@link #answerTimeout} in milliseconds.
-     *
-     * @deprecated use {@link #answerTimeout}. This method stays available
-     */
-    @Deprecated
-    public PaxosClientBuilder answerMillis(int millis) {
-        answerMillis = millis;
+        answerMillis = SettingRange.requireMillis("answerTimeout", timeout, Duration.ofMillis(10), HOUR);
         return this;
     }
 
@@ -300,17 +280,7 @@ public final class PaxosClientBuilder {
      * Default: 2 s.
      */
     public PaxosClientBuilder silenceTimeout(Duration timeout) {
-        return silenceMillis(SettingRange.requireMillis("silenceTimeout", timeout, Duration.ofMillis(40), HOUR));
-    }
-
-    /**
-     * Sets {@link #silenceTimeout} in milliseconds.
-     *
-     * @deprecated use {@link #silenceTimeout}. This method stays available
-     */
-    @Deprecated
-    public PaxosClientBuilder silenceMillis(int millis) {
-        silenceMillis = millis;
+        silenceMillis = SettingRange.requireMillis("silenceTimeout", timeout, Duration.ofMillis(40), HOUR);
         return this;
     }
 
@@ -319,20 +289,9 @@ public final class PaxosClientBuilder {
      * half at random. Range: 1 ms to 1 hour. Defaults: 10 ms and 1 s.
      */
     public PaxosClientBuilder retry(Duration min, Duration max) {
-        return retryMillis(
-                SettingRange.requireMillis("retry min", min, Duration.ofMillis(1), HOUR),
-                SettingRange.requireMillis("retry max", max, min, HOUR));
-    }
-
-    /**
-     * Sets {@link #retry} in milliseconds.
-     *
-     * @deprecated use {@link #retry}. This method stays available
-     */
-    @Deprecated
-    public PaxosClientBuilder retryMillis(int min, int max) {
-        retryMillisMin = min;
-        retryMillisMax = max;
+        int minMillis = SettingRange.requireMillis("retry min", min, Duration.ofMillis(1), HOUR);
+        retryMillisMax = SettingRange.requireMillis("retry max", max, min, HOUR);
+        retryMillisMin = minMillis;
         return this;
     }
 

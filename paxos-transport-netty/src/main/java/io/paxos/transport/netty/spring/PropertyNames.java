@@ -25,7 +25,6 @@ record PropertyNames(PaxosProperties properties) {
             "directory",
             "auto-join",
             "format",
-            "rejoin",
             "join",
             "groups",
             "bind",
@@ -72,7 +71,11 @@ record PropertyNames(PaxosProperties properties) {
         Stream.concat(writtenNames(prefix).filter(name -> !isKnown(name)), misspelt)
                 .findFirst()
                 .ifPresent(name -> {
-                    throw new PropertyException(name + ": unknown; the properties are " + String.join(", ", ALL), null);
+                    boolean isRejoin = name.toString().matches("(?i)paxos[._]rejoin");
+                    String advice = isRejoin
+                            ? "no longer exists; use paxos.join, which does the same"
+                            : "unknown; the properties are " + String.join(", ", ALL);
+                    throw new PropertyException(name + ": " + advice, null);
                 });
     }
 

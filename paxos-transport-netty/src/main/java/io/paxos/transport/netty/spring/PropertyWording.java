@@ -26,7 +26,6 @@ final class PropertyWording {
             Map.entry("directory", "paxos.directory"),
             Map.entry("autoJoin", "paxos.auto-join"),
             Map.entry("formatIfEmpty", "paxos.format"),
-            Map.entry("rejoin", "paxos.rejoin"),
             Map.entry("join", "paxos.join"),
             Map.entry("tls", "paxos.tls-bundle, paxos.tls-certificate, paxos.tls-key, paxos.tls-ca"),
             Map.entry("tlsMode", "paxos.tls-mode"),

@@ -103,7 +103,7 @@ final class ServerBeans {
                 .node(member.node())
                 .hosts(member.voters())
                 .directory(member.directory());
-        host.formatIfEmpty(isTemporary || isOn("format")).rejoin(isOn("rejoin")).join(isOn("join"));
+        host.formatIfEmpty(isTemporary || isOn("format")).join(isOn("join"));
         if (isTemporary) {
             host.replicas(1);
         }
@@ -139,7 +139,7 @@ final class ServerBeans {
                 .voters(member.voters())
                 .directory(member.directory());
         node.formatIfEmpty(isTemporary || isOn("format")).autoJoin(isOn("auto-join"));
-        node.rejoin(isOn("rejoin")).join(isOn("join"));
+        node.join(isOn("join"));
         customize(node.transport(build(member.transport())));
         return manage(node::prepare);
     }

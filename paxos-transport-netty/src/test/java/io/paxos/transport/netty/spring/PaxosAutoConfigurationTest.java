@@ -284,7 +284,7 @@ class PaxosAutoConfigurationTest extends SpringFixture {
         try (var cluster = TestCluster.of(3, Accounts::new)) {
             cluster.stop(cluster.node(3));
             properties.putAll(Map.of(
-                    "paxos.cluster", "test", "paxos.node", "n3", "paxos.voters", "n1,n2,n3", "paxos.rejoin", "true"));
+                    "paxos.cluster", "test", "paxos.node", "n3", "paxos.voters", "n1,n2,n3", "paxos.join", "true"));
             properties.put("paxos.peers", "n3=127.0.0.1:" + Ports.free());
             context.registerBean(PaxosCustomizer.class, () -> new PaxosCustomizer() {
                 @Override
@@ -396,6 +396,7 @@ class PaxosAutoConfigurationTest extends SpringFixture {
             peers             |               | paxos.peers: missing
             directory         |               | paxos.directory: missing
             formt             | true          | paxos.formt: unknown; the properties are .*format.*
+            rejoin            | true          | paxos.rejoin: no longer exists; use paxos.join.*
             admin.port        | 1             | paxos.admin.port: unknown.*
             auto-start        | flase         | paxos.auto-start: .*flase.*
             format            | perhaps       | paxos.format: .*perhaps.*
@@ -547,12 +548,7 @@ class PaxosAutoConfigurationTest extends SpringFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "rejoin, 'n1,n2,n3', false",
-        "join, 'n2,n3', false",
-        "rejoin, 'n1,n2,n3', true",
-        "join, 'n2,n3,n4', true"
-    })
+    @CsvSource({"join, 'n1,n2,n3', false", "join, 'n2,n3', false", "join, 'n1,n2,n3', true", "join, 'n2,n3,n4', true"})
     void emptyDirectoryIsAcceptedForARepair(String flag, String voters, boolean isHost) {
         properties.remove("paxos.format");
         properties.put("paxos." + flag, "true");

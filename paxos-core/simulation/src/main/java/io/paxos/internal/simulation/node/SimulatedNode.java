@@ -4,6 +4,7 @@ package io.paxos.internal.simulation.node;
 import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.base.admission.ReleaseMemory;
 import io.paxos.internal.journal.Journal;
+import io.paxos.internal.journal.SegmentedJournal;
 import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
@@ -459,7 +460,11 @@ public final class SimulatedNode {
         crash(false);
         formattedByMistake = false;
         try {
-            nodeStart().prepare(NodeStart.Intent.REJOIN, incarnation);
+            NodeStart start = nodeStart();
+            if (start.prepare(NodeStart.Intent.JOIN, incarnation) == NodeStart.Preparation.HAD_LOG) {
+                // This fails for a founding voter, whose vote a join keeps.
+                SegmentedJournal.renounceVote(start.directory(), start.cluster(), start.node());
+            }
         } catch (IOException refused) {
             // Either the disk failed, or delayed bootstrap messages made this node create a second cluster.
             wipe(false);

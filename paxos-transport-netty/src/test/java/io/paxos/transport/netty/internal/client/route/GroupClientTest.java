@@ -110,9 +110,6 @@ class GroupClientTest {
             }
             assertSame(client.forKey("{ann}:cart"), client.forKey("ann".getBytes(StandardCharsets.UTF_8)));
             assertSame(client.log(2), client.forKey("ann").log(2));
-            @SuppressWarnings("deprecation")
-            PaxosClient byOldName = client.group(2);
-            assertSame(client.log(2), byOldName);
         }
         long[] sums = new long[4];
         for (int i = 0; i < results.size(); i++) {
