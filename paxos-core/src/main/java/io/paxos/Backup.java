@@ -81,8 +81,7 @@ public final class Backup {
      * time. The clock must be correct.
      *
      * <p>Agreed time advances by the age of the source, so that expired leases stay expired. That age is unknown for a
-     * plain snapshot, for a backup without a date, and for a directory without commit time. From an age of one hour,
-     * all members of the new cluster need release 0.5 or later.
+     * plain snapshot, for a backup without a date, and for a directory without commit time.
      *
      * <p>The directory of a witness cannot be the source. If the source has its store on a separate volume, that volume
      * must be mounted.

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * Readers of the log get the times of the slot that has applied the command.
  *
  * <p>So reading a time changes the behaviour of a state machine. In a running cluster, begin with it only at a new
- * {@link #agreedRelease}. A lock keeps times and release only once all hosts are known to run library 0.5.0 or later.
+ * {@link #agreedRelease}.
  */
 public final class CheckContext {
 

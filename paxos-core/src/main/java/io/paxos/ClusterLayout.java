@@ -23,7 +23,7 @@ public interface ClusterLayout {
     /** Returns whether the host is a {@linkplain HostBuilder#witness witness}. It votes, but serves no client. */
     boolean isWitness(NodeId node);
 
-    /** Returns how many replicas the host has last reported as failed. Hosts of release 0.4.0 report none. */
+    /** Returns how many replicas the host has last reported as failed. */
     int failureCountOn(NodeId node);
 
     /** Returns the groups that {@link #failureCountOn} counts, in ascending order. The list ends after 32 groups. */

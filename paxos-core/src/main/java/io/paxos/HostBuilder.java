@@ -381,7 +381,7 @@ public final class HostBuilder<M extends StateMachine> {
      * <p>Set it on all hosts, also on those that join later. Only a host's first start reads the setting. A host
      * without it starts its replicas, and their peers then start too.
      *
-     * <p>Version 0.4.0 refuses the directory until {@link PaxosHost#settle} has run. {@link #start} refuses the setting
+     * <p>{@link #start} refuses the setting
      * together with leader tasks, a {@link NodeListener} or a {@code dormantAfter} of zero.
      */
     public HostBuilder<M> dormantAtFounding(boolean isDormant) {

@@ -593,8 +593,7 @@ public final class NodeBuilder {
     /**
      * Selects when the {@linkplain io.paxos.model.Entry#agreedRelease agreed release} rises. Most applications need no
      * value: the first command that needs a new {@link StateMachine#release} raises it, and so does
-     * {@link PaxosServer#confirmRelease}. <b>After a rise, no member can return to an older release, or to version
-     * 0.4.0 of the library.</b>
+     * {@link PaxosServer#confirmRelease}. <b>After a rise, no member can return to an older release.</b>
      *
      * <table>
      *   <caption>When a command that needs release 3 enters the log</caption>
@@ -605,9 +604,6 @@ public final class NodeBuilder {
      *   <tr><td>3 or more, such as {@code Integer.MAX_VALUE}</td><td>Once all members run release 3</td>
      *       <td>Until the last member is upgraded</td></tr>
      * </table>
-     *
-     * <p>While a member runs 0.4.0, the agreed release cannot rise, and a maximum keeps all commands above release 1
-     * out of the log. So upgrade the library before you set one.
      *
      * <p>Give all members the same value. If they differ, the lowest one above 0 among the members of a log counts, and
      * witnesses are ignored. It must cover the releases whose commands are already in use. On a host, set it with

@@ -54,7 +54,7 @@ public interface PaxosServer extends AutoCloseable {
 
     /**
      * Raises the {@linkplain io.paxos.model.Entry#agreedRelease agreed release} of the state machine, in every group of
-     * a host. <b>No member can then return to an older release, or to version 0.4.0 of the library.</b> Such a member
+     * a host. <b>No member can then return to an older release.</b> Such a member
      * stops before it applies anything newer, and names the release that it needs.
      *
      * <p>All members must run, with this release or a later one. It is safe to repeat the call, through any member.

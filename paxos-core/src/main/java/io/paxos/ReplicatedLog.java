@@ -104,8 +104,7 @@ public interface ReplicatedLog {
 
     /**
      * Reads the {@linkplain io.paxos.model.Entry#agreedRelease agreed release} of the state machine, linearizably. The
-     * future fails with the cause of a failed query. A node of version 0.4.0 passes this read to its state machine as
-     * a query of 16 bytes. The result is then 1, or that query's failure.
+     * future fails with the cause of a failed query.
      */
     default CompletableFuture<Integer> agreedRelease() {
         return ReleaseQuery.ofLog(this::query);

@@ -11,7 +11,7 @@ public enum RestoreOption {
 
     /**
      * Lowers a commit time that lies more than 10 seconds in the future to this machine's time. New entries then have
-     * lower commit times than old ones. All members of the new cluster need release 0.5 or later.
+     * lower commit times than old ones.
      */
     RESET_COMMIT_TIME,
 

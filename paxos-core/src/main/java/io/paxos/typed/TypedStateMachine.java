@@ -111,10 +111,9 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
      * command has read one, the check runs again at the commit, with the real ones. Only if that check refuses,
      * {@code apply} gets the positions and the session of the first one. See {@link Entry#position()}.
      *
-     * <p>A log switches to real entries at its first message or transaction while all members are known to run library
-     * 0.5.0 or later. Before that, and outside a node, the commands are tried twice, at invented positions: at agreed
-     * time 0, and after 100 years. A refusal at either time counts. At agreed release 1, the leader of a lone log knows
-     * only the members that it has reached since its start.
+     * <p>A log switches to real entries at its first message or transaction. Before that, and outside a node, the
+     * commands are tried twice, at invented positions: at agreed time 0, and after 100 years. A refusal at either time
+     * counts.
      *
      * @param attempt applies a command, and returns its result only if that is a refusal
      * @param undo restores the state from before the first command
