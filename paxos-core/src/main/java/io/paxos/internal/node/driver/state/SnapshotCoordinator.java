@@ -38,7 +38,6 @@ import java.util.function.Consumer;
  */
 public final class SnapshotCoordinator {
     private final PauseAwareClock clock;
-    private final FrameSender outbox;
     private final long restoredSlot;
     private final SnapshotSchedule schedule;
     private final SnapshotFetch fetch;
@@ -63,7 +62,6 @@ public final class SnapshotCoordinator {
             Consumer<InstallResult> onInstalled,
             long seed) {
         this.clock = clock;
-        this.outbox = outbox;
         this.restoredSlot = restored.slot();
         MemberId self = recovered.self();
         SnapshotPorts files = workers.snapshots();
@@ -74,8 +72,8 @@ public final class SnapshotCoordinator {
             fetch.preferOldest();
         }
         var replayCost = new ReplayCost(options.snapshots().replaySlotMicros());
-        this.policy = StatePolicy.of(
-                self, feed, outbox, ports, files, schedule, fetch, replayCost, options, this::retainServed);
+        this.policy =
+                StatePolicy.of(self, feed, outbox, files, schedule, fetch, replayCost, options, this::retainServed);
         policy.onRestored(restored);
         var witnessLog = new WitnessLog(self, core, clock, outbox, feed, session, ports, log, options);
         var trimmedPeers = new TrimmedPeers(feed, outbox::send, options.timing().electionTimeoutMaxMillis());

@@ -9,7 +9,6 @@ import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.apply.SnapshotInterval;
 import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.DriverOptions;
-import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.FrameSender;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -30,7 +29,6 @@ interface StatePolicy {
             MemberId self,
             ApplyFeed feed,
             FrameSender outbox,
-            DriverPorts peers,
             SnapshotPorts ports,
             SnapshotSchedule schedule,
             SnapshotFetch fetch,
@@ -38,7 +36,7 @@ interface StatePolicy {
             DriverOptions options,
             Runnable retainServed) {
         if (self.isWitness()) {
-            return new WitnessPolicy(ports, schedule, fetch, feed, cost, outbox, peers);
+            return new WitnessPolicy(ports, schedule, fetch, feed, cost, outbox);
         }
         return switch (ports.stateKind()) {
             case MEMORY -> new MemoryPolicy(ports, schedule, feed, cost);

@@ -4,7 +4,6 @@ package io.paxos.internal.node.driver.state;
 import io.paxos.internal.message.Message.SnapshotOrder;
 import io.paxos.internal.message.Message.SnapshotRequest;
 import io.paxos.internal.node.driver.ApplyFeed;
-import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.FrameSender;
 import io.paxos.model.NodeId;
 
@@ -14,7 +13,6 @@ import io.paxos.model.NodeId;
  */
 final class WitnessPolicy extends MemoryPolicy {
     private final FrameSender outbox;
-    private final DriverPorts peers;
 
     WitnessPolicy(
             SnapshotPorts ports,
@@ -22,11 +20,9 @@ final class WitnessPolicy extends MemoryPolicy {
             SnapshotFetch fetch,
             ApplyFeed feed,
             ReplayCost cost,
-            FrameSender outbox,
-            DriverPorts peers) {
+            FrameSender outbox) {
         super(ports, schedule, feed, cost);
         this.outbox = outbox;
-        this.peers = peers;
         fetch.preferOldest();
     }
 
