@@ -6,6 +6,7 @@ public final class CommandLostException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception with a human-readable message. */
     public CommandLostException(String message) {
         super(message);
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * One group in a {@link ClusterLayout}.
  *
  * @param firstHashSlot the first of its consecutive {@link HashSlots}
- * @param hashSlotCount 0 for a group from {@link PaxosHost#createGroup}
+ * @param hashSlotCount 0 for a group from {@link PaxosHost#createGroupIfAbsent}
  * @param founding the id of its log, which changes with a restore; {@link FoundingId#NONE} unless it runs
  * @param voters the hosts that vote, in ascending order; empty unless it runs
  * @param replicas all hosts with a replica, in ascending order. During a move, these are more than the voters

@@ -13,10 +13,12 @@ public final class InvalidCommandException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception with a human-readable message. */
     public InvalidCommandException(String message) {
         super(message);
     }
 
+    /** Creates the exception for a failure of the application's code. */
     public InvalidCommandException(String message, Throwable cause) {
         super(message, cause);
     }

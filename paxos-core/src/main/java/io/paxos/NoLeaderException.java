@@ -6,6 +6,7 @@ public final class NoLeaderException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception with a human-readable message. */
     public NoLeaderException(String message) {
         super(message);
     }

@@ -362,7 +362,7 @@ public final class NodeBuilder {
     /**
      * Sets the address at which this node serves remote clients, such as {@code 10.0.0.4:7001}. From the first
      * membership change on, the log carries it to the other members so that they can redirect clients to this node.
-     * Default: the address that the server passes to {@link ClientGateway#advertiseClientAddress}.
+     * Default: the address of the node's endpoint for clients.
      */
     public NodeBuilder clientAddress(String address) {
         this.clientAddress = address;
@@ -804,7 +804,7 @@ public final class NodeBuilder {
     }
 
     /**
-     * Limits the votes (accepted proposals) that a node holds for slots after {@link NodeStatus#knownChosen()}. Their
+     * Limits the votes (accepted proposals) that a node holds for slots that it does not know as chosen. Their
      * total size is also limited to 128 full batches. At either limit, the node casts no further votes. Default: eight
      * times {@link #alpha}, and at least 8,192. Minimum: twice {@code alpha}.
      */

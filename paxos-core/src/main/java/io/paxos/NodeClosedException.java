@@ -16,6 +16,7 @@ public final class NodeClosedException extends PaxosException {
         this(detail, RefusalTexts.causeOf(detail) == RefusalCause.NODE_REMOVED);
     }
 
+    /** Creates the exception with the result of {@link #isRemoved}. */
     public NodeClosedException(String message, boolean isRemoved) {
         super(message);
         this.isRemoved = isRemoved;

@@ -13,6 +13,7 @@ public final class NodeFailedException extends PaxosException {
 
     private final boolean mayHaveBeenApplied;
 
+    /** Creates the exception with the result of {@link #mayHaveBeenApplied}. */
     public NodeFailedException(String message, @Nullable Throwable cause, boolean mayHaveBeenApplied) {
         super(message);
         this.mayHaveBeenApplied = mayHaveBeenApplied;

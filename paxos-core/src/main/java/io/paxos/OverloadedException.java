@@ -9,6 +9,7 @@ public final class OverloadedException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception with a human-readable message. */
     public OverloadedException(String message) {
         super(message);
     }

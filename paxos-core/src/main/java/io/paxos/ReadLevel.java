@@ -58,7 +58,7 @@ public record ReadLevel(Kind kind, long slot, long ageMillisMax, long timeMicros
 
     /**
      * Reads this node's state, however stale it is. {@link ReadResult#age()} estimates its age. After a start, the read
-     * waits until the node has {@linkplain NodeStatus#isLoading loaded} its state.
+     * waits until the node has loaded its state.
      */
     public static final ReadLevel LOCAL = new ReadLevel(Kind.LOCAL, 0);
 

@@ -9,6 +9,7 @@ public final class ReadRefusedException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception with a human-readable message. */
     public ReadRefusedException(String message) {
         super(message);
     }

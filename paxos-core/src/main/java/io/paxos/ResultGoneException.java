@@ -10,6 +10,7 @@ public final class ResultGoneException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception with its fixed message. */
     public ResultGoneException() {
         super("the command was applied, but its result is no longer stored");
     }

@@ -19,6 +19,12 @@ public final class UnknownOutcomeException extends PaxosException {
     private final long boot;
     private final long sequence;
 
+    /** Creates an exception without a {@link #token}. */
+    public UnknownOutcomeException(String message) {
+        this(message, SessionId.NONE, 0, 0);
+    }
+
+    /** Creates an exception whose {@link #token} has these parts. */
     public UnknownOutcomeException(String message, SessionId session, long boot, long sequence) {
         super(message);
         this.session = session;

@@ -9,7 +9,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** What an endpoint for remote clients needs from a {@code PaxosHost}. Thread-safe. No method blocks. */
 public interface GroupGateways extends HostGateway {
-    /** The service under which {@link HostLayout#addresses} lists a host's endpoint for {@code PaxosClient}. */
+    /**
+     * The service under which {@link io.paxos.HostLayout#addresses} lists a host's endpoint for {@code PaxosClient}.
+     */
     String CLIENT_SERVICE = "client";
 
     /**

@@ -72,7 +72,8 @@ public interface SessionGateway extends ClientGateway {
     boolean submit(List<Command> commands);
 
     /**
-     * Checks a command with {@link StateMachine#validate} on the calling thread. {@link #submit} does the same check.
+     * Checks a command with {@link io.paxos.StateMachine#validate} on the calling thread. {@link #submit} does the same
+     * check.
      *
      * <p>A refused command leaves its sequence number unused. Later commands of the session wait until the client
      * submits another command with that number.
@@ -107,7 +108,7 @@ public interface SessionGateway extends ClientGateway {
         return () -> {};
     }
 
-    /** Returns the {@link KeyedStateMachine#keys} of a command, or none. Runs them on the calling thread. */
+    /** Returns the {@link io.paxos.KeyedStateMachine#keys} of a command, or none. Runs them on the calling thread. */
     default List<byte[]> keys(byte[] command) {
         return List.of();
     }
@@ -116,11 +117,11 @@ public interface SessionGateway extends ClientGateway {
     int readsMax();
 
     /**
-     * Runs {@link StateMachine#query} on this node, without a write to the log. All queries of a call see the same
-     * state and share the cost of one read.
+     * Runs {@link io.paxos.StateMachine#query} on this node, without a write to the log. All queries of a call see the
+     * same state and share the cost of one read.
      *
      * <p>When the answers reach 16 MiB in total, the node refuses the remaining queries as
-     * {@link ReadRefusal#OVERLOADED}. If too many reads wait, it refuses all queries.
+     * {@link io.paxos.ReadRefusal#OVERLOADED}. If too many reads wait, it refuses all queries.
      *
      * @param queries the queries in the order of execution
      * @param timeoutMillis the maximum wait, at least 1

@@ -167,7 +167,7 @@ public final class FrameFormat {
 
     /**
      * Writes frames of one host as a <em>bundle</em>, with one header, and advances the buffer's position. A bundle is
-     * shorter than its frames. Send it only to peers that read {@link #BundleFields.VERSION}.
+     * shorter than its frames. Send it only to peers that read {@link BundleFields#VERSION}.
      *
      * @throws BufferOverflowException if the bundle does not fit; the position is unchanged
      * @throws IllegalArgumentException if there are fewer than two frames, or their senders have different node ids

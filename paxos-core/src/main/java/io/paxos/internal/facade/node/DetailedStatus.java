@@ -160,7 +160,7 @@ public final class DetailedStatus implements NodeStatus {
         return status.floor();
     }
 
-    /** Returns the names of this node's {@linkplain LogReader#hold holds}, in ascending order. */
+    /** Returns the names of this node's {@linkplain io.paxos.LogReader#hold holds}, in ascending order. */
     public List<String> holds() {
         return status.log().holds().keySet().stream().map(HoldName::text).toList();
     }
@@ -178,7 +178,9 @@ public final class DetailedStatus implements NodeStatus {
         return status.snapshots().slot();
     }
 
-    /** Returns the slot up to which the store of a {@link DiskStateMachine} is flushed, or 0 without a store. */
+    /**
+     * Returns the slot up to which the store of a {@link io.paxos.DiskStateMachine} is flushed, or 0 without a store.
+     */
     public long flushedSlot() {
         return status.snapshots().flushedSlot();
     }
@@ -297,8 +299,8 @@ public final class DetailedStatus implements NodeStatus {
     }
 
     /**
-     * Describes how the log, {@link StateMachine#digest} or command results differ from another member's. Covers only
-     * differences that have not stopped this node.
+     * Describes how the log, {@link io.paxos.StateMachine#digest} or command results differ from another member's.
+     * Covers only differences that have not stopped this node.
      */
     public Optional<String> divergence() {
         return Optional.ofNullable(status.divergence()).map(Object::toString);

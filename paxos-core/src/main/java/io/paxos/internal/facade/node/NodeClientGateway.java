@@ -60,7 +60,7 @@ public final class NodeClientGateway implements SessionGateway {
     /** Null unless a host runs this node. */
     private volatile @Nullable HostTransactions hostTransactions;
 
-    /** @param areEnabled reads {@link GroupGateways#hasTransactions} */
+    /** @param areEnabled reads {@code GroupGateways.hasTransactions} */
     private record HostTransactions(BooleanSupplier areEnabled, RelayedExchange exchange) {}
 
     NodeClientGateway(RunningNode node) {

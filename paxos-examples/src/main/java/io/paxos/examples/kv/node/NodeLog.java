@@ -190,7 +190,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
         Objects.requireNonNull(running).expiry.poll(nowNanos);
     }
 
-    /** Whether the node's state is still empty or incomplete. See {@link NodeStatus#isLoading}. */
+    /** Whether the node's state is still empty or incomplete. */
     boolean isLoading() {
         Running current = running;
         if (!loaded

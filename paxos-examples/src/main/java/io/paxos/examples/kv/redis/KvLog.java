@@ -42,7 +42,7 @@ public interface KvLog {
         return false;
     }
 
-    /** See {@link io.paxos.PaxosNode#timeOfDay}. */
+    /** See {@link io.paxos.internal.facade.node.RunningNode#timeOfDay}. */
     default Optional<Instant> timeOfDay() {
         return Optional.empty();
     }

@@ -8,6 +8,7 @@ public final class LoginRefusedException extends PaxosException {
 
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception with a human-readable message. */
     public LoginRefusedException(String message) {
         super(message);
     }

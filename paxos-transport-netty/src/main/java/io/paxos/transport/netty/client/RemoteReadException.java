@@ -12,6 +12,7 @@ public final class RemoteReadException extends PaxosException {
     private final ReadRefusal reason;
     private final boolean isTransient;
 
+    /** Creates the exception with the results of {@link #reason} and {@link #isTransient}. */
     public RemoteReadException(ReadRefusal reason, String message, boolean isTransient) {
         super(message);
         this.reason = reason;

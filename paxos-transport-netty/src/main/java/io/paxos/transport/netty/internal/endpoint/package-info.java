@@ -2,7 +2,7 @@
 /**
  * The server side of client connections, behind {@code NettyClientEndpoint}. It is not part of the API.
  *
- * <p>In: frames of clients, and results from the node's threads. Out: calls of the {@link io.paxos.SessionGateway}, and
+ * <p>In: frames of clients, and results from the node's threads. Out: calls of the {@code SessionGateway}, and
  * frames for the clients. Each connection belongs to one event loop.
  *
  * <p>What must never happen: a client makes a buffer grow without a limit, a thread of the node waits for a client, or
