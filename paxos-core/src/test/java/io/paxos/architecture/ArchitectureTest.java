@@ -128,7 +128,7 @@ class ArchitectureTest {
         for (String part : PARTS_OF_A_HOST) {
             assertEquals(List.of("HostCore"), creatorsOf(part), part);
         }
-        assertEquals(List.of("HostRuntime"), creatorsOf(HostCore.class.getSimpleName()));
+        assertEquals(List.of("HostAssembly"), creatorsOf(HostCore.class.getSimpleName()));
     }
 
     private static JavaClass named(String simpleName) {

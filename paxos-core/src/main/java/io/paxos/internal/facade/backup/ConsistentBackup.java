@@ -157,7 +157,7 @@ public final class ConsistentBackup {
 
         @Override
         public CompletableFuture<Placement> readPlacement() {
-            return host.placementNode
+            return host.placementNode()
                     .read(ReadLevel.LINEARIZABLE, host::placement)
                     .thenApply(ReadResult::value);
         }

@@ -205,7 +205,7 @@ record GroupRestore(
         Path staged = replicas().pathOf(stagedName());
         GroupRecord known = Objects.requireNonNull(host.placement().groups().get(group));
         requireHashSlots(known.hashSlots());
-        long nowMicros = host.placementNode.epochMicros();
+        long nowMicros = host.placementNode().epochMicros();
         ClusterId name = nameOfGroup().toClusterId();
         RestoreReport report = DirectoryBackups.restoreAt(nowMicros, source, staged, name, self(), listener, writer -> {
             writer.resetCommitTime(host.core.commitClock().seenMicros()); // A future time would spread to all groups.

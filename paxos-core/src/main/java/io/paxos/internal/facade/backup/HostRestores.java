@@ -121,7 +121,7 @@ public final class HostRestores {
     private List<Integer> createdGroups(RestoreSource source, BackupListener listener, Duration timeout)
             throws IOException, InterruptedException {
         host.prepareToBlock();
-        var unused = RunningNode.await(host.placementNode.read(ReadLevel.LINEARIZABLE, () -> true, timeout));
+        var unused = RunningNode.await(host.placementNode().read(ReadLevel.LINEARIZABLE, () -> true, timeout));
         Placement placement = host.placement();
         int replicas = Objects.requireNonNull(placement.settings()).replicas();
         BackupObserver observer = new ListenerObserver(listener);
@@ -165,7 +165,7 @@ public final class HostRestores {
             Collection<Integer> groups, RestoreSource source, BackupListener listener, Duration timeout)
             throws IOException, InterruptedException {
         host.prepareToBlock();
-        var unused = RunningNode.await(host.placementNode.read(ReadLevel.LINEARIZABLE, () -> true, timeout));
+        var unused = RunningNode.await(host.placementNode().read(ReadLevel.LINEARIZABLE, () -> true, timeout));
         if (isExchangeInUse()) {
             return true;
         }

@@ -157,7 +157,7 @@ public record GroupSplits(HostRuntime<?> host, PlanSubmitter plans) {
     }
 
     private Placement recentPlacement(Duration timeout) throws InterruptedException {
-        return join(host.placementNode.read(ReadLevel.LINEARIZABLE, host::placement, timeout))
+        return join(host.placementNode().read(ReadLevel.LINEARIZABLE, host::placement, timeout))
                 .value();
     }
 

@@ -25,7 +25,7 @@ public record HostAddressCheck(HostRuntime<?> runtime) {
     }
 
     private void requireUnused(NodeId host, String address) {
-        for (MemberStatus other : runtime.placementNode.status().membership().members()) {
+        for (MemberStatus other : runtime.placementNode().status().membership().members()) {
             if (other.address().isEmpty() || !runtime.isReachable(other.node())) {
                 continue;
             }

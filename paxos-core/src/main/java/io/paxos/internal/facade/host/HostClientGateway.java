@@ -41,13 +41,13 @@ public record HostClientGateway(RunningHost<?> host) implements GroupGateways {
 
     @Override
     public SessionGateway placement() {
-        return host.runtime.placementNode.gateway;
+        return host.runtime.placementNode().gateway;
     }
 
     @Override
     public CompletableFuture<ClusterLayout> confirmedLayout() {
         return host.runtime
-                .placementNode
+                .placementNode()
                 .read(ReadLevel.LINEARIZABLE, () -> true)
                 .thenApply(confirmed -> host.layout());
     }
@@ -78,7 +78,7 @@ public record HostClientGateway(RunningHost<?> host) implements GroupGateways {
     @Override
     public void advertiseClientAddress(String address) {
         String member = host.runtime
-                .placementNode
+                .placementNode()
                 .configuration()
                 .transport()
                 .advertisedAddress()

@@ -127,7 +127,7 @@ public final class HostHealth {
     }
 
     private DriverStatus placementStatus() {
-        return host.placementNode.runtime().status();
+        return host.placementNode().runtime().status();
     }
 
     private void addHosts(Placement placement, List<Problem> reasons) {
@@ -135,10 +135,10 @@ public final class HostHealth {
                 .filter(node -> !host.isReachable(node) && !placement.isAbandoned(node))
                 .toList();
         // The reason about the silent hosts names the placement's voters too.
-        for (Problem reason : host.placementNode.problems(host.placementNode.status(), COMMAND, silent.isEmpty())) {
+        for (Problem reason : host.placementNode().problems(host.placementNode().status(), COMMAND, silent.isEmpty())) {
             reasons.add(reason.about("placement"));
         }
-        for (SettingDifference difference : host.placementNode.runtime().settingDifferences()) {
+        for (SettingDifference difference : host.placementNode().runtime().settingDifferences()) {
             reasons.add(ProblemCode.CONFIGURATION.problem(difference.describe()));
         }
         if (placement.settings() == null && placementStatus().ready()) {
@@ -173,7 +173,7 @@ public final class HostHealth {
     /** A drain needs the placement's leader, and enough other hosts for the replicas. */
     private String adviceFor(Collection<NodeId> absent, Placement placement) {
         PlacementSettings settings = placement.settings();
-        if (settings == null || host.placementNode.leader().isEmpty()) {
+        if (settings == null || host.placementNode().leader().isEmpty()) {
             return "start them, or check the network";
         }
         List<NodeId> others = placement.hosts().keySet().stream()
@@ -188,7 +188,7 @@ public final class HostHealth {
 
     private List<Problem> recentReasonsOfGroups(Placement placement) {
         RecentReasons known = recent;
-        long nowNanos = host.placementNode.runtime().instruments().uptimeNanos();
+        long nowNanos = host.placementNode().runtime().instruments().uptimeNanos();
         if (nowNanos >= known.untilNanos) {
             List<Problem> reasons = new ArrayList<>();
             reasonsOfGroups(placement).forEach((reason, groups) -> reasons.add(reason.about(name(groups))));
@@ -238,7 +238,7 @@ public final class HostHealth {
 
     /** The placement compares the settings that hold for all groups. {@code eachReplica} may give a group others. */
     private List<Problem> differencesOnlyIn(NodeHandle<?> replica) {
-        List<SettingDifference> ofHosts = host.placementNode.runtime().settingDifferences();
+        List<SettingDifference> ofHosts = host.placementNode().runtime().settingDifferences();
         return replica.node().runtime().settingDifferences().stream()
                 .filter(own -> ofHosts.stream().noneMatch(each -> each.setting().equals(own.setting())))
                 .map(own -> ProblemCode.CONFIGURATION.problem(own.describe()))

@@ -61,11 +61,11 @@ public final class HostMetricSet {
     private HostMetricSet(RunningHost<?> host) {
         HostRuntime<?> runtime = host.runtime;
         this.runtime = runtime;
-        this.counts = new HostCounts(runtime.placementNode);
+        this.counts = new HostCounts(runtime.placementNode());
         this.sizes = new MeasuredCapacity<>(runtime);
         this.exchange = new ExchangeMetrics(runtime, this::firstOtherGroup);
         this.recent = new RecentFigures(counts::total);
-        this.placement = new ReplicaMetrics(0, runtime.placementNode);
+        this.placement = new ReplicaMetrics(0, runtime.placementNode());
         List<ScopedMetric> models = new ArrayList<>(placement.source.all());
         models.addAll(placement.source.readerMetrics(Set.of(new HoldName(OtherGroupMetrics.OTHER))));
         models.add(placement.readiness());
@@ -130,7 +130,8 @@ public final class HostMetricSet {
 
     private double countFailing(MonitoredTask task) {
         return (double) Stream.concat(
-                        Stream.of(runtime.tasks, runtime.placementNode.runtime().tasks()),
+                        Stream.of(
+                                runtime.tasks, runtime.placementNode().runtime().tasks()),
                         replicas.keySet().stream().map(node -> node.runtime().tasks()))
                 .filter(tasks -> tasks.isFailing(task))
                 .count();
@@ -147,7 +148,7 @@ public final class HostMetricSet {
         HostMetricSet metrics = new HostMetricSet(host);
         runtime.setStartListener(metrics::add);
         runtime.replicas().forEach(metrics::add);
-        var unused = runtime.placementNode.observe(new NodeTimings() {
+        var unused = runtime.placementNode().observe(new NodeTimings() {
             @Override
             public void sampled(NodeCounts ofPlacement) {
                 metrics.onTick(ofPlacement.uptimeNanos());
@@ -258,7 +259,7 @@ public final class HostMetricSet {
         if (nowNanos - sampleNanos >= SAMPLE_INTERVAL_NANOS && !observers.isEmpty() && !isSampling.getAndSet(true)) {
             sampleNanos = nowNanos;
             try {
-                var unused = runtime.runInBackground(this::sample);
+                var unused = runtime.thread.runInBackground(this::sample);
             } catch (RejectedExecutionException ignored) {
                 // The host is stopping.
             }

@@ -33,7 +33,7 @@ public final class HostProbes implements ServerProbes {
         ClusterLayout layout = layouts.get();
         List<Problem> obstacles = new ArrayList<>();
         // A replica can lack its vote before the layout shows it, so the replicas are asked too.
-        if (NodeProbes.lacksVote(host.placementNode)
+        if (NodeProbes.lacksVote(host.placementNode())
                 || layout.groups().stream().anyMatch(group -> group.lostVotes().contains(self))
                 || !votersWhere(layout, replica -> NodeProbes.lacksVote(replica.node()))
                         .isEmpty()) {
@@ -78,7 +78,7 @@ public final class HostProbes implements ServerProbes {
         Stream<String> own = impaired.isEmpty()
                 ? Stream.empty()
                 : Stream.of(HostHealth.name(impaired) + ": the replica on " + self + " does not serve");
-        return new NodeProbes(host.placementNode)
+        return new NodeProbes(host.placementNode())
                 .restartObstacles()
                 .thenApply(others -> Stream.concat(own, others.stream()).toList());
     }

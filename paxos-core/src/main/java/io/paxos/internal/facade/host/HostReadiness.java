@@ -99,7 +99,7 @@ public final class HostReadiness {
             return List.of();
         }
         List<Problem> obstacles = new ArrayList<>(problemsOfDormant());
-        if (hasLoaded && !(serves(host.placementNode) && needsOnlyPlacement())) {
+        if (hasLoaded && !(serves(host.placementNode()) && needsOnlyPlacement())) {
             obstacles.add(0, ProblemCode.NOT_SERVING.problem("no group can serve commands on this host"));
         }
         return obstacles;
@@ -110,7 +110,7 @@ public final class HostReadiness {
         return host.core.dormant().isEmpty()
                 ? List.of()
                 : obstaclesOfDormant(
-                        host.placementNode.diskFreeBytes().orElse(Long.MAX_VALUE),
+                        host.placementNode().diskFreeBytes().orElse(Long.MAX_VALUE),
                         host.configuration.coreSettings().journal().segmentBytesMax(),
                         host.core.dormant().failedWakes.problem());
     }
@@ -159,7 +159,7 @@ public final class HostReadiness {
 
     private boolean isInPlacement(Placement placement) {
         return placement.hosts().containsKey(self)
-                && !host.placementNode.runtime().status().loading();
+                && !host.placementNode().runtime().status().loading();
     }
 
     private boolean awaitsFirstLeader(GroupRecord group) {

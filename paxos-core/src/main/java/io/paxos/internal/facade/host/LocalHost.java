@@ -67,7 +67,7 @@ public final class LocalHost<M extends StateMachine> implements PaxosHost<M>, St
     private LocalHost(HostConfiguration<M> configuration) {
         this.configuration = configuration;
         this.start = new DeferredStart<>(
-                () -> new RunningHost<>(HostRuntime.start(configuration)), configuration.transport()::close);
+                () -> new RunningHost<>(HostAssembly.start(configuration)), configuration.transport()::close);
     }
 
     /** Returns a host that starts at its first use. Each factory returns the leader task of a group, or null. */
@@ -459,7 +459,7 @@ public final class LocalHost<M extends StateMachine> implements PaxosHost<M>, St
     }
 
     private boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
-        runtime().placementNode.prepareToBlock(); // A group's state machine may wait, because the condition may hold.
+        runtime().placementNode().prepareToBlock(); // A group's state machine may wait, because the condition may hold.
         return runtime().thread.await(condition, Timeouts.millisOf(timeout));
     }
 }

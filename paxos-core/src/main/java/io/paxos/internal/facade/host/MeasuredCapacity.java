@@ -7,7 +7,10 @@ import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.host.agent.CapacitySource;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.storage.FileStorage;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,28 +19,39 @@ import org.slf4j.LoggerFactory;
 final class MeasuredCapacity<M extends StateMachine> implements CapacitySource {
     private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosHost");
 
-    private final HostRuntime<M> host;
+    private final HostConfiguration<M> configuration;
+    private final Supplier<OptionalLong> freeBytes;
+    private final IntFunction<Optional<NodeHandle<M>>> replicas;
     private volatile long diskTotalBytes = -1;
     private volatile boolean hasWarned;
 
+    MeasuredCapacity(
+            HostConfiguration<M> configuration,
+            Supplier<OptionalLong> freeBytes,
+            IntFunction<Optional<NodeHandle<M>>> replicas) {
+        this.configuration = configuration;
+        this.freeBytes = freeBytes;
+        this.replicas = replicas;
+    }
+
     MeasuredCapacity(HostRuntime<M> host) {
-        this.host = host;
+        this(host.configuration, () -> host.placementNode().diskFreeBytes(), host::group);
     }
 
     @Override
     public long stateBytesMax() {
-        return host.configuration.stateBytesMax();
+        return configuration.stateBytesMax();
     }
 
     @Override
     public long diskFreeBytes() {
-        return host.placementNode.diskFreeBytes().orElse(Long.MAX_VALUE);
+        return freeBytes.get().orElse(Long.MAX_VALUE);
     }
 
     @Override
     public long diskTotalBytes() {
         if (diskTotalBytes < 0) { // The directory of a new host does not exist when this object is created.
-            diskTotalBytes = new FileStorage(HostDirectory.measuredIn(host.configuration.directory())).totalBytes();
+            diskTotalBytes = new FileStorage(HostDirectory.measuredIn(configuration.directory())).totalBytes();
         }
         return diskTotalBytes;
     }
@@ -64,12 +78,12 @@ final class MeasuredCapacity<M extends StateMachine> implements CapacitySource {
 
     @Override
     public OptionalLong stateBytes(int group) {
-        NodeHandle<M> replica = host.group(group).orElse(null);
+        NodeHandle<M> replica = replicas.apply(group).orElse(null);
         DriverStatus status = replica == null ? null : replica.node().runtime().status();
         if (replica == null || status == null || status.loading()) {
             return OptionalLong.empty();
         }
-        ToLongFunction<? super M> measure = host.configuration.stateBytes();
+        ToLongFunction<? super M> measure = configuration.stateBytes();
         if (measure == null) {
             return OptionalLong.of(status.snapshots().bytes());
         }
@@ -82,11 +96,7 @@ final class MeasuredCapacity<M extends StateMachine> implements CapacitySource {
             tasks.onFailure(MonitoredTask.STATE_SIZE, thrown);
             if (!hasWarned) {
                 hasWarned = true;
-                LOG.warn(
-                        "{}: the function of stateBytesMax failed for group {}",
-                        host.configuration.node(),
-                        group,
-                        thrown);
+                LOG.warn("{}: the function of stateBytesMax failed for group {}", configuration.node(), group, thrown);
             }
             return OptionalLong.empty();
         }

@@ -56,8 +56,8 @@ public final class RunningHost<M extends StateMachine> implements RunningServer 
 
     public RunningHost(HostRuntime<M> runtime) {
         this.runtime = runtime;
-        this.placementNode = new LocalNode(runtime.placementNode);
-        this.plans = new PlanSubmitter(runtime.placementNode, runtime.machine, runtime::isReachable);
+        this.placementNode = new LocalNode(runtime.placementNode());
+        this.plans = new PlanSubmitter(runtime.placementNode(), runtime.machine, runtime::isReachable);
         this.health = new HostHealth(runtime, plans, this::layout);
         this.restores = new HostRestores(runtime, plans, this::layout);
         this.splits = new GroupSplits(runtime, plans);
@@ -149,7 +149,7 @@ public final class RunningHost<M extends StateMachine> implements RunningServer 
     // ---- the layout ----
 
     public PlacementLayout layout() {
-        MembersView view = runtime.placementNode.runtime().status().cluster().members();
+        MembersView view = runtime.placementNode().runtime().status().cluster().members();
         MembershipHistory members = view == null ? null : view.history();
         Placement placement = runtime.placement();
         CachedLayout cached = cachedLayout;
@@ -238,7 +238,7 @@ public final class RunningHost<M extends StateMachine> implements RunningServer 
 
     @Override
     public Set<RestartHazard> restartHazards() {
-        return runtime.placementNode.restartHazards();
+        return runtime.placementNode().restartHazards();
     }
 
     /** Returns the node of group 0, for its status and the transport's counters. It accepts no commands of users. */

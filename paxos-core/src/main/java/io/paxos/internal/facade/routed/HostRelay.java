@@ -84,7 +84,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
 
     public HostRelay(HostRuntime<?> host, HostConfiguration<?> configuration) {
         this.host = host;
-        this.outcomes = new OutcomeMapper(() -> host.placementNode.health());
+        this.outcomes = new OutcomeMapper(() -> host.placementNode().health());
         this.thread = new RelayThread(configuration.node().toString(), this);
         this.results = new RelayedResults(thread);
         this.callbacks = new CallbackDispatcher(
@@ -116,7 +116,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
      * @param answer gets the root of each group, in ascending order of the groups
      */
     public <T> CompletableFuture<T> listGroups(Function<Map<Integer, Integer>, T> answer) {
-        return Futures.map(host.placementNode.read(ReadLevel.LINEARIZABLE, host::placement), read -> {
+        return Futures.map(host.placementNode().read(ReadLevel.LINEARIZABLE, host::placement), read -> {
             if (read.value().settings() == null) {
                 throw new NoLeaderException("the cluster has not planned its groups yet");
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs one node with real threads, a clock and files. Start with {@code NodeRuntime}.
+ * Runs one node with real threads, a clock and files. {@code NodeAssembly} creates its parts, and {@code NodeRuntime}
+ * accepts its requests.
  *
  * <pre>
  *   paxos-n1-core       runs the driver on each tick and for local callers; other threads may run it too

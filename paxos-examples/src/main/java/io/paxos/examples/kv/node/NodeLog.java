@@ -4,7 +4,6 @@ package io.paxos.examples.kv.node;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.paxos.HostedGroup;
 import io.paxos.KeyMovedException;
-import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
