@@ -130,6 +130,9 @@ module io.paxos {
             io.paxos.simulation;
     exports io.paxos.internal.protocol to
             io.paxos.simulation;
+    exports io.paxos.internal.transport to
+            io.paxos.simulation,
+            io.paxos.transport.netty;
     exports io.paxos.internal.session to
             io.paxos.simulation,
             io.paxos.transport.netty;

@@ -21,8 +21,8 @@ import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.internal.journal.InspectedJournal;
 import io.paxos.internal.message.Claim;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.storage.FileStorage;
-import io.paxos.message.Frame;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
@@ -419,7 +419,7 @@ class DormantRestartsTest {
     void aFrameStartsItsReplica() {
         try (PaxosHost<?> host = start(builder())) {
             var sender = new MemberId(new NodeId(2), new Incarnation(7));
-            var frame = new Frame(FoundingId.NONE, USED_GROUP, sender, 1, new Message.ProgressRequest(0));
+            var frame = new MessageFrame(FoundingId.NONE, USED_GROUP, sender, 1, new Message.ProgressRequest(0));
 
             Internals.runtimeOf(host).core.links().receive(frame);
 

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.message.Message;
-import io.paxos.message.Frame;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
@@ -98,7 +98,7 @@ class LocalReadsTest {
     private Transport filter(Transport real) {
         return (Transport) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("send") && arguments[1] instanceof Frame frame) {
+                    if (method.getName().equals("send") && arguments[1] instanceof MessageFrame frame) {
                         requests.addAndGet(frame.message() instanceof Message.ReadPointRequest ? 1 : 0);
                         if (losesVotes && frame.message() instanceof Message.Accepted) {
                             voters.add(frame.sender().node());

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.internal.facade.node.MemberChecks;
 import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.model.Membership;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.message.Frame;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -148,7 +149,7 @@ class MemberReportsTest {
     }
 
     /** A transport that has addresses, but reaches no node. */
-    private record Unconnected(Set<NodeId> peers) implements Transport {
+    private record Unconnected(Set<NodeId> peers) implements Transport, TransportExtensions {
         @Override
         public Optional<Set<NodeId>> addressedNodes() {
             return Optional.of(peers);
@@ -159,6 +160,11 @@ class MemberReportsTest {
 
         @Override
         public void send(NodeId to, Frame frame) {}
+
+        @Override
+        public Extensions extensions() {
+            return this;
+        }
 
         @Override
         public void flush() {}

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.model.Entry;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
@@ -224,7 +225,7 @@ final class RollingSettingsTest {
             if (method.getName().equals("start")) {
                 var receiver = (Transport.Receiver) arguments[1];
                 arguments[1] = (Transport.Receiver) frame -> {
-                    if (!(frame.message() instanceof Message.Settings)) {
+                    if (!(((MessageFrame) frame).message() instanceof Message.Settings)) {
                         receiver.receive(frame);
                     }
                 };

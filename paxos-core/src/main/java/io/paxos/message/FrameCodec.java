@@ -2,6 +2,7 @@
 package io.paxos.message;
 
 import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.MessageFrame;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 
@@ -23,7 +24,7 @@ public final class FrameCodec {
 
     /** Returns the number of bytes that {@link #encode} writes for this frame. */
     public static int encodedLength(Frame frame) {
-        return FrameFormat.encodedLength(frame);
+        return FrameFormat.encodedLength((MessageFrame) frame);
     }
 
     /**
@@ -32,7 +33,7 @@ public final class FrameCodec {
      * @throws BufferOverflowException if the frame does not fit; nothing is written
      */
     public static void encode(Frame frame, ByteBuffer out) {
-        FrameFormat.encode(frame, out);
+        FrameFormat.encode((MessageFrame) frame, out);
     }
 
     /**

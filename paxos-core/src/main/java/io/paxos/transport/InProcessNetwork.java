@@ -53,7 +53,7 @@ public final class InProcessNetwork {
     }
 
     /** Creates a transport for the node. Each start of a node needs a new one. */
-    public InProcessTransport transport(NodeId node) {
+    public Transport transport(NodeId node) {
         checkArgument(!node.isNone(), "node: none has no transport");
         return new InProcessTransport(this, node, linkBytesMax);
     }

@@ -4,7 +4,9 @@ package io.paxos.transport;
 import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.MemberAddress;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import java.io.IOException;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>The transport remembers each peer's boot number, which counts the starts on the peer's data directory. It refuses
  * a peer that repeats or lowers its number, because that peer runs on a copied or restored directory.
  */
-public final class InProcessTransport implements Transport {
+final class InProcessTransport implements Transport, TransportExtensions {
 
     private static final Logger LOG = LoggerFactory.getLogger(InProcessTransport.class);
 
@@ -63,7 +65,7 @@ public final class InProcessTransport implements Transport {
 
     /** Frames for one node, between two flushes. */
     private static final class UnflushedFrames {
-        private final List<Frame> frames = new ArrayList<>();
+        private final List<MessageFrame> frames = new ArrayList<>();
         private long bytes;
     }
 
@@ -120,7 +122,8 @@ public final class InProcessTransport implements Transport {
     }
 
     @Override
-    public void send(NodeId to, Frame frame) {
+    public void send(NodeId to, Frame opaque) {
+        var frame = (MessageFrame) opaque;
         if (closed || member.get() == null || to.equals(node)) {
             droppedFrames.increment();
             return;
@@ -135,12 +138,17 @@ public final class InProcessTransport implements Transport {
         queue.frames.add(frame);
     }
 
-    private static long encodedLength(Frame frame) {
+    private static long encodedLength(MessageFrame frame) {
         try {
             return FrameFormat.encodedLength(frame);
         } catch (IllegalArgumentException longerThanAnInt) {
             return Long.MAX_VALUE >> 1; // exceeds any link's capacity, so send drops the frame
         }
+    }
+
+    @Override
+    public Extensions extensions() {
+        return this;
     }
 
     @Override
@@ -151,7 +159,7 @@ public final class InProcessTransport implements Transport {
         }
         for (Map.Entry<NodeId, UnflushedFrames> entry : queues.entrySet()) {
             UnflushedFrames queue = entry.getValue();
-            for (Frame frame : queue.frames) {
+            for (MessageFrame frame : queue.frames) {
                 InProcessTransport target = closed ? null : network.route(node, entry.getKey());
                 if (target == null || !handshake(target) || !target.deliver(self.identity(), frame)) {
                     droppedFrames.increment();
@@ -163,7 +171,7 @@ public final class InProcessTransport implements Transport {
     }
 
     /** Delivers the frame, unless this transport is closed or the frame names another sender. */
-    private boolean deliver(Introduction from, Frame frame) {
+    private boolean deliver(Introduction from, MessageFrame frame) {
         Member self = member.get();
         boolean isOfSender = (carriesGroups && frame.group() > 0)
                 ? frame.sender().node().equals(from.self().node())

@@ -2,15 +2,12 @@
 package io.paxos.transport;
 
 import io.paxos.internal.message.FrameFormat;
-import io.paxos.internal.model.MemberAddress;
 import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -25,8 +22,7 @@ import java.util.Set;
  *
  * <p>To test an implementation, extend {@code TransportContract}. It needs JUnit Jupiter, and a Maven dependency on
  * {@code paxos-core} with the type {@code test-jar}. If your project is a module, set {@code useModulePath} to false
- * in the compiler plugin and in Surefire, because that jar shares packages with the library. The same jar has a
- * {@code StateMachineContract}.
+ * in the compiler plugin and in Surefire, because that jar shares packages with the library.
  */
 public interface Transport extends AutoCloseable {
 
@@ -102,14 +98,6 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns the nodes for which this transport has an address, or an empty optional if it needs no addresses. The set
-     * may contain the local node. A node calls this before {@link #start}, to report members without an address.
-     */
-    default Optional<Set<NodeId>> addressedNodes() {
-        return Optional.empty();
-    }
-
-    /**
      * Replaces the list of members. The node calls this after {@link #start} as soon as it knows its cluster's members,
      * and again when a member or an address changes. Any thread may call it. Must not block or throw.
      *
@@ -119,86 +107,6 @@ public interface Transport extends AutoCloseable {
      * @param peers one entry for each member and each recently removed node, including the local node
      */
     default void members(List<Peer> peers) {}
-
-    /**
-     * Returns the process to which this node is connected under the peer's id, or an empty optional if that is unknown.
-     * Any thread may call this method, and it must not block.
-     *
-     * <p>The result has an address only if the peer announces that address, and this node reaches it there. The node
-     * stores the address and passes it on to other members, so it must not be that of a private proxy.
-     */
-    default Optional<MemberAddress> connectionTo(NodeId peer) {
-        return Optional.empty();
-    }
-
-    /**
-     * Replaces the addresses at which this node or another member has last reached each peer. A transport tries them if
-     * its other addresses fail. They are no proof of identity. Any thread may call it. Must not block or throw.
-     */
-    default void addressHints(Map<NodeId, String> addresses) {}
-
-    /**
-     * Declares that this node waits to be added to a running cluster. Until {@link #members} lists this node, members
-     * are expected to refuse its connections, which needs no warning. Called before {@link #start}.
-     */
-    default void joining() {}
-
-    /**
-     * Returns the address at which other members reach this node, in the form of {@link Peer#address}. Empty if the
-     * transport needs no addresses, does not know its own, or is not started.
-     */
-    default Optional<String> advertisedAddress() {
-        return Optional.empty();
-    }
-
-    /**
-     * Checks the form of an address before it enters the log. Must not block.
-     *
-     * @throws IllegalArgumentException if this transport cannot use the address
-     */
-    default void checkAddress(String address) {}
-
-    /**
-     * Returns totals for monitoring, by names such as {@code frames.sent}. Every call returns the same names, and no
-     * value decreases. Any thread may call this method.
-     */
-    default Map<String, Long> counterValues() {
-        return Map.of();
-    }
-
-    /** Returns whether this transport refuses every connection without TLS. */
-    default boolean requiresTls() {
-        return false;
-    }
-
-    /**
-     * Returns when this node's certificate, or a CA on which it depends, expires. Empty without TLS and before the
-     * start. Any thread may call this method.
-     */
-    default Optional<Instant> certificateExpiry() {
-        return Optional.empty();
-    }
-
-    /**
-     * Returns a sentence for each problem that an operator should fix, such as a certificate that peers refuse. The
-     * node adds them to its health reasons, and stays ready. Any thread may call this method, and it must not block.
-     */
-    default List<String> problems() {
-        return List.of();
-    }
-
-    /** Returns the kinds of those {@link #problems} that would take effect at a restart. It must not block either. */
-    default Set<RestartHazard> restartHazards() {
-        return Set.of();
-    }
-
-    /**
-     * Returns whether the peer's address answers, but TLS fails. {@link #problems} has the reason. Any thread may call
-     * this method.
-     */
-    default boolean failsTlsWith(NodeId peer) {
-        return false;
-    }
 
     /** Returns the maximum size of an encoded frame. Larger frames are dropped. Called before {@link #start}. */
     default int frameBytesMax() {
@@ -214,19 +122,9 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns whether a frame to or from a peer was recently dropped for its size. {@link #problems} should then name
-     * the limit that is needed. It must not block.
+     * Returns whether a frame to or from a peer was recently dropped for its size. It must not block.
      */
     default boolean dropsLargeFrames() {
-        return false;
-    }
-
-    /**
-     * Returns whether the node may run a fast fsync on the thread that calls the {@link Receiver}. This blocks the
-     * thread for a fraction of a millisecond, and saves a thread switch. Return true only if the transport owns that
-     * thread. Called once.
-     */
-    default boolean lendsThreads() {
         return false;
     }
 
@@ -241,9 +139,20 @@ public interface Transport extends AutoCloseable {
         throw new UnsupportedOperationException(getClass().getName() + " cannot carry groups; implement carryGroups()");
     }
 
+    /**
+     * Returns the features that only the library's own transports have, such as TLS and the exchange of addresses. A
+     * wrapper must return the value of the transport that it wraps. Any other transport keeps the default.
+     */
+    default Extensions extensions() {
+        return new Extensions() {};
+    }
+
     /** Stops delivery and releases sockets and threads within a few seconds. Idempotent. */
     @Override
     void close();
+
+    /** The opaque result of {@link #extensions}. */
+    interface Extensions {}
 
     /** Receives the arriving frames. */
     interface Receiver {

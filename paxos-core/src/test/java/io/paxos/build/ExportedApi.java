@@ -40,19 +40,9 @@ public final class ExportedApi {
 
     private ExportedApi() {}
 
-    /**
-     * Fails if a signature names a type that users cannot reach.
-     *
-     * @param exempt the simple names of exactly those exported types that have such a signature
-     */
-    public static void assertNoInternalTypeExceptIn(String... exempt) throws IOException, ClassNotFoundException {
-        List<String> lines = withInternalType(signaturesOfModule());
-        assertEquals(
-                Set.of(exempt),
-                lines.stream()
-                        .map(line -> line.replaceFirst("[a-z.]*(\\w+).*", "$1"))
-                        .collect(Collectors.toSet()),
-                () -> "These signatures name an internal type:\n" + String.join("\n", lines));
+    /** Fails if a signature names a type that users cannot reach. */
+    public static void assertNoInternalType() throws IOException, ClassNotFoundException {
+        assertEquals(List.of(), withInternalType(signaturesOfModule()), "these signatures name an internal type");
     }
 
     static List<String> withInternalType(Set<String> signatures) {

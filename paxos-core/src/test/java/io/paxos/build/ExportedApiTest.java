@@ -66,7 +66,7 @@ class ExportedApiTest {
 
     @Test
     void noSignatureNamesAnInternalType() throws Exception {
-        ExportedApi.assertNoInternalTypeExceptIn("Frame", "InProcessTransport", "Transport");
+        ExportedApi.assertNoInternalType();
     }
 
     public interface WithInternalType {

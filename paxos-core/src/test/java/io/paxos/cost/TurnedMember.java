@@ -4,6 +4,7 @@ package io.paxos.cost;
 import io.paxos.internal.journal.JournalOptions;
 import io.paxos.internal.journal.SegmentedJournal;
 import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.node.apply.Appliers;
 import io.paxos.internal.node.driver.Driver;
@@ -25,7 +26,6 @@ import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.internal.storage.FileStorage;
-import io.paxos.message.Frame;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -73,8 +73,8 @@ final class TurnedMember implements IdealLinkPorts, Closeable {
     private final NodeCore core;
     private final SubmissionLimiter limiter = new SubmissionLimiter(100_000, 1 << 30);
     private final Driver driver;
-    private final List<Frame> received = new ArrayList<>();
-    private final List<Frame> frames = new ArrayList<>();
+    private final List<MessageFrame> received = new ArrayList<>();
+    private final List<MessageFrame> frames = new ArrayList<>();
     private final List<NodeId> receivers = new ArrayList<>();
     private final HeldWork held = new HeldWork();
     private final List<DriverInput> reports = new ArrayList<>();
@@ -224,7 +224,7 @@ final class TurnedMember implements IdealLinkPorts, Closeable {
     // ---- ports ----------------------------------------------------------------------------------------------
 
     @Override
-    public void send(NodeId to, Frame message) {
+    public void send(NodeId to, MessageFrame message) {
         frames.add(message);
         receivers.add(to);
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Ballot;
 import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
@@ -60,12 +61,12 @@ class InProcessTransportTest extends TransportContract {
     @Test
     void aCutLinkDropsInItsDirectionOnlyUntilItIsHealed() throws Exception {
         InProcessNetwork network = new InProcessNetwork();
-        try (InProcessTransport a = network.transport(N1);
-                InProcessTransport b = network.transport(N2)) {
-            BlockingQueue<Frame> atA = new LinkedBlockingQueue<>();
-            BlockingQueue<Frame> atB = new LinkedBlockingQueue<>();
-            a.start(introduction(1, 1), atA::add);
-            b.start(introduction(2, 1), atB::add);
+        try (InProcessTransport a = (InProcessTransport) network.transport(N1);
+                InProcessTransport b = (InProcessTransport) network.transport(N2)) {
+            BlockingQueue<MessageFrame> atA = new LinkedBlockingQueue<>();
+            BlockingQueue<MessageFrame> atB = new LinkedBlockingQueue<>();
+            a.start(introduction(1, 1), arriving -> atA.add((MessageFrame) arriving));
+            b.start(introduction(2, 1), arriving -> atB.add((MessageFrame) arriving));
 
             network.cut(N1, N2);
             sendNow(a, N2, frame(1, 1));
@@ -104,10 +105,10 @@ class InProcessTransportTest extends TransportContract {
             }
         };
         List<String> outcomes = new ArrayList<>();
-        try (InProcessTransport a = network.transport(N1)) {
+        try (InProcessTransport a = (InProcessTransport) network.transport(N1)) {
             a.start(introduction(1, 1), frame -> {});
             for (long boot : new long[] {2, 2, 1, 3}) {
-                try (InProcessTransport b = network.transport(N2)) {
+                try (InProcessTransport b = (InProcessTransport) network.transport(N2)) {
                     refusals.clear();
                     b.start(introduction(2, boot), receiver);
                     String atStart = refusals.toString();
@@ -115,7 +116,7 @@ class InProcessTransportTest extends TransportContract {
                     sendNow(
                             b,
                             N1,
-                            new Frame(
+                            new MessageFrame(
                                     FoundingId.NONE,
                                     0,
                                     member(2),
@@ -137,13 +138,13 @@ class InProcessTransportTest extends TransportContract {
     @Test
     void aReceiverMayCloseItsOwnTransport() throws Exception {
         InProcessNetwork network = new InProcessNetwork();
-        BlockingQueue<Frame> arrived = new LinkedBlockingQueue<>();
-        try (InProcessTransport a = network.transport(N1);
-                InProcessTransport b = network.transport(N2)) {
+        BlockingQueue<MessageFrame> arrived = new LinkedBlockingQueue<>();
+        try (InProcessTransport a = (InProcessTransport) network.transport(N1);
+                InProcessTransport b = (InProcessTransport) network.transport(N2)) {
             Runnable closeB = b::close;
             a.start(introduction(1, 1), frame -> {});
             b.start(introduction(2, 1), frame -> {
-                arrived.add(frame);
+                arrived.add((MessageFrame) frame);
                 closeB.run();
             });
             sendNow(a, N2, frame(1, 1));
@@ -163,18 +164,18 @@ class InProcessTransportTest extends TransportContract {
 
     @Test
     void aTransportOfAnotherNodeCannotBeStarted() throws IOException {
-        try (InProcessTransport transport = new InProcessNetwork().transport(N1)) {
+        try (InProcessTransport transport = (InProcessTransport) new InProcessNetwork().transport(N1)) {
             assertThrows(IllegalArgumentException.class, () -> transport.start(introduction(2, 1), frame -> {}));
         }
     }
 
-    private static void sendNow(Transport transport, NodeId to, Frame frame) {
+    private static void sendNow(Transport transport, NodeId to, MessageFrame frame) {
         transport.send(to, frame);
         transport.flush();
     }
 
-    private static Frame frame(int from, long sequence) {
+    private static MessageFrame frame(int from, long sequence) {
         Message heartbeat = new Message.Heartbeat(new Ballot(1, member(from)), sequence, true, 0);
-        return new Frame(FoundingId.NONE, 0, member(from), 1, heartbeat);
+        return new MessageFrame(FoundingId.NONE, 0, member(from), 1, heartbeat);
     }
 }

@@ -9,10 +9,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -97,10 +98,10 @@ public abstract class TransportContract {
         Node a = start(1, 1);
         Node b = start(2, 1);
         for (int bytes : new int[] {1, 100, 4_096, 65_537, 1 << 20, world.frameBytesMax()}) {
-            Frame frame = accept(a, bytes, bytes);
+            MessageFrame frame = accept(a, bytes, bytes);
             assertEquals(frame, deliver(a, b, frame), () -> "a frame of " + bytes + " bytes");
         }
-        Frame answer = heartbeat(b, 7);
+        MessageFrame answer = heartbeat(b, 7);
         assertEquals(answer, deliver(b, a, answer));
     }
 
@@ -128,10 +129,10 @@ public abstract class TransportContract {
     @Test
     public void countersKeepTheirNamesAndNeverDecrease() throws IOException {
         Node a = start(1, 1);
-        Map<String, Long> before = a.transport.counterValues();
+        Map<String, Long> before = TransportExtensions.of(a.transport).counterValues();
         deliver(a, start(2, 1), heartbeat(a, 1));
         a.transport.close();
-        Map<String, Long> after = a.transport.counterValues();
+        Map<String, Long> after = TransportExtensions.of(a.transport).counterValues();
         assertEquals(before.keySet(), after.keySet());
         before.forEach((name, value) -> assertTrue(after.get(name) >= value, name));
     }
@@ -147,7 +148,7 @@ public abstract class TransportContract {
         }
         a.transport.flush();
 
-        Set<Frame> seen = ConcurrentHashMap.newKeySet();
+        Set<MessageFrame> seen = ConcurrentHashMap.newKeySet();
         until("all frames of the flush", () -> {
             b.arrived.drainTo(seen);
             for (int i = 2; i <= 200; i++) {
@@ -177,7 +178,7 @@ public abstract class TransportContract {
     @Test
     public void sendingToAnAbsentNodeDropsAndCounts() throws IOException {
         Node a = start(1, 1);
-        Frame frame = accept(a, 65_536, 0);
+        MessageFrame frame = accept(a, 65_536, 0);
         long before = world.framesDropped(a.transport);
         for (int i = 1; i <= 10_000; i++) {
             a.transport.send(N2, frame);
@@ -203,7 +204,7 @@ public abstract class TransportContract {
         Node a = start(1, 1);
         Node b = start(2, 1);
         deliver(a, b, heartbeat(a, 1));
-        Frame frame = accept(a, 65_536, 0);
+        MessageFrame frame = accept(a, 65_536, 0);
         long sent = 2 * world.inFlightBytesMax() / 65_536;
         long before = world.framesDropped(a.transport);
         for (long i = 0; i < sent; i++) {
@@ -224,7 +225,7 @@ public abstract class TransportContract {
                 a.transport.flush();
                 return a.transport.isReachable(N2);
             });
-            Frame frame = accept(a, 65_536, 0);
+            MessageFrame frame = accept(a, 65_536, 0);
             long size = FrameFormat.encodedLength(frame);
             long before = world.framesDropped(a.transport);
             long sent = 4 * world.inFlightBytesMax() / size;
@@ -247,14 +248,14 @@ public abstract class TransportContract {
         assumeTrue(world.survivesHangingReceivers(), HANGING);
         Node a = start(1, 1);
         CountDownLatch stuck = new CountDownLatch(1);
-        BlockingQueue<Frame> arrived = new LinkedBlockingQueue<>();
+        BlockingQueue<MessageFrame> arrived = new LinkedBlockingQueue<>();
         start(2, 1, frame -> {
             awaitQuietly(stuck);
-            if (frame.message() instanceof Message.Heartbeat) {
-                arrived.add(frame);
+            if (((MessageFrame) frame).message() instanceof Message.Heartbeat) {
+                arrived.add((MessageFrame) frame);
             }
         });
-        Frame large = accept(a, 65_536, 0);
+        MessageFrame large = accept(a, 65_536, 0);
         until("frames are dropped", () -> {
             for (int i = 0; i < 100; i++) {
                 a.transport.send(N2, large);
@@ -276,7 +277,7 @@ public abstract class TransportContract {
         for (int boot = 1; boot <= 4; boot++) {
             Node b = start(2, boot);
             deliver(a, b, heartbeat(a, boot));
-            Frame answer = heartbeat(b, boot);
+            MessageFrame answer = heartbeat(b, boot);
             assertEquals(answer, deliver(b, a, answer));
             b.transport.close();
         }
@@ -307,7 +308,7 @@ public abstract class TransportContract {
     public void nodesOfAnotherClusterAreNotHeard() throws IOException {
         Node a = start(1, 1);
         Node stranger = newNode(new Introduction(new ClusterId("other"), member(2), 1));
-        stranger.transport.start(stranger.self, stranger::receive);
+        stranger.transport.start(stranger.self, arriving -> stranger.receive((MessageFrame) arriving));
         Node c = start(3, 1);
 
         for (int i = 1; i <= 20; i++) {
@@ -327,7 +328,7 @@ public abstract class TransportContract {
     public void aReceiverThatThrowsIsCalledAgain() throws IOException {
         Node a = start(1, 1);
         AtomicInteger calls = new AtomicInteger();
-        BlockingQueue<Frame> arrived = new LinkedBlockingQueue<>();
+        BlockingQueue<MessageFrame> arrived = new LinkedBlockingQueue<>();
         start(2, 1, frame -> {
             int call = calls.incrementAndGet();
             if (call == 1) {
@@ -336,7 +337,7 @@ public abstract class TransportContract {
             if (call == 2) {
                 throw new StackOverflowError("thrown by the test");
             }
-            arrived.add(frame);
+            arrived.add((MessageFrame) frame);
         });
         until("a frame after the failures", () -> {
             a.transport.send(N2, heartbeat(a, 1));
@@ -351,7 +352,7 @@ public abstract class TransportContract {
         Node hub = start(1, 1);
         List<Node> peers = List.of(start(2, 1), start(3, 1), start(4, 1), start(5, 1));
         AtomicBoolean enough = new AtomicBoolean();
-        Set<Frame> seen = ConcurrentHashMap.newKeySet();
+        Set<MessageFrame> seen = ConcurrentHashMap.newKeySet();
         List<Thread> threads = new ArrayList<>();
         for (Node peer : peers) {
             Thread thread = new Thread(() -> {
@@ -401,8 +402,9 @@ public abstract class TransportContract {
     public void aTakenAddressIsAnIoExceptionThatNamesIt() throws IOException {
         start(1, 1);
         Node second = newNode(introduction(1, 2));
-        IOException refused =
-                assertThrows(IOException.class, () -> second.transport.start(second.self, second::receive));
+        IOException refused = assertThrows(
+                IOException.class,
+                () -> second.transport.start(second.self, arriving -> second.receive((MessageFrame) arriving)));
         assertTrue(refused.getMessage().contains(world.address(N1)), refused.getMessage());
         second.transport.close();
     }
@@ -410,9 +412,13 @@ public abstract class TransportContract {
     @Test
     public void aTransportIsStartedOnce() throws IOException {
         Node a = start(1, 1);
-        assertThrows(IllegalStateException.class, () -> a.transport.start(a.self, a::receive));
+        assertThrows(
+                IllegalStateException.class,
+                () -> a.transport.start(a.self, arriving -> a.receive((MessageFrame) arriving)));
         a.transport.close();
-        assertThrows(IllegalStateException.class, () -> a.transport.start(a.self, a::receive));
+        assertThrows(
+                IllegalStateException.class,
+                () -> a.transport.start(a.self, arriving -> a.receive((MessageFrame) arriving)));
     }
 
     @Test
@@ -423,7 +429,7 @@ public abstract class TransportContract {
         a.transport.flush();
         assertEquals(1, world.framesDropped(a.transport));
 
-        a.transport.start(a.self, a::receive);
+        a.transport.start(a.self, arriving -> a.receive((MessageFrame) arriving));
         deliver(a, b, heartbeat(a, 2));
         long dropped = world.framesDropped(a.transport);
         a.transport.close();
@@ -486,16 +492,16 @@ public abstract class TransportContract {
     protected static final class Node {
         public final Introduction self;
         public final Transport transport;
-        private final BlockingQueue<Frame> arrived;
-        private final Set<Frame> all = ConcurrentHashMap.newKeySet();
+        private final BlockingQueue<MessageFrame> arrived;
+        private final Set<MessageFrame> all = ConcurrentHashMap.newKeySet();
 
-        Node(Introduction self, Transport transport, BlockingQueue<Frame> arrived) {
+        Node(Introduction self, Transport transport, BlockingQueue<MessageFrame> arrived) {
             this.self = self;
             this.transport = transport;
             this.arrived = arrived;
         }
 
-        void receive(Frame frame) {
+        void receive(MessageFrame frame) {
             all.add(frame);
             arrived.add(frame);
         }
@@ -517,7 +523,7 @@ public abstract class TransportContract {
 
     private Node start(int number, long boot) throws IOException {
         Node node = newNode(introduction(number, boot));
-        node.transport.start(node.self, node::receive);
+        node.transport.start(node.self, arriving -> node.receive((MessageFrame) arriving));
         return node;
     }
 
@@ -528,8 +534,8 @@ public abstract class TransportContract {
     }
 
     /** Resends the frame until it arrives, as the protocol does. */
-    private Frame deliver(Node from, Node to, Frame frame) {
-        List<Frame> found = new ArrayList<>();
+    private MessageFrame deliver(Node from, Node to, MessageFrame frame) {
+        List<MessageFrame> found = new ArrayList<>();
         until(
                 frame.message().getClass().getSimpleName() + " from " + from.self.self() + " to " + to.self.self(),
                 () -> {
@@ -537,7 +543,7 @@ public abstract class TransportContract {
                     from.transport.flush();
                     for (int i = 0; i < 20 && found.isEmpty(); i++) {
                         pause();
-                        Frame next = to.arrived.poll();
+                        MessageFrame next = to.arrived.poll();
                         while (next != null) {
                             if (next.equals(frame)) {
                                 found.add(next);
@@ -550,9 +556,9 @@ public abstract class TransportContract {
         return found.get(0);
     }
 
-    private static Frame heartbeat(Node from, int sequence) {
+    private static MessageFrame heartbeat(Node from, int sequence) {
         Ballot ballot = new Ballot(1, from.self.self());
-        return new Frame(
+        return new MessageFrame(
                 new FoundingId(1, 2),
                 0,
                 from.self.self(),
@@ -561,16 +567,17 @@ public abstract class TransportContract {
     }
 
     /** A frame of exactly that size, if that is possible. */
-    private static Frame accept(Node from, int bytes, long seed) {
+    private static MessageFrame accept(Node from, int bytes, long seed) {
         int overhead = FrameFormat.encodedLength(acceptOf(from, new byte[0]));
         byte[] value = new byte[Math.max(0, bytes - overhead)];
         new Random(seed).nextBytes(value);
         return acceptOf(from, value);
     }
 
-    private static Frame acceptOf(Node from, byte[] value) {
+    private static MessageFrame acceptOf(Node from, byte[] value) {
         Proposal proposal = new Proposal(1, new Ballot(1, from.self.self()), Value.of(value));
-        return new Frame(new FoundingId(1, 2), 0, from.self.self(), from.self.boot(), new Message.Accept(proposal));
+        return new MessageFrame(
+                new FoundingId(1, 2), 0, from.self.self(), from.self.boot(), new Message.Accept(proposal));
     }
 
     /** Polls until the condition holds, and fails at the deadline. */

@@ -3,11 +3,11 @@ package io.paxos.benchmarks;
 
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -30,7 +30,7 @@ public class FrameBenchmark {
     @Param({"1", "16", "256"})
     private int commands;
 
-    private Frame frame;
+    private MessageFrame frame;
     private Batch batch;
     private Value value;
     private ByteBuffer encoded;
@@ -42,7 +42,7 @@ public class FrameBenchmark {
         batch = Batch.decode(value);
         Ballot ballot = new Ballot(3, Sample.MEMBERS.get(0));
         Message accept = new Message.Accept(new Proposal(1_000_000, ballot, value));
-        frame = new Frame(Sample.FOUNDING.id(), 0, Sample.MEMBERS.get(0), 1, accept);
+        frame = new MessageFrame(Sample.FOUNDING.id(), 0, Sample.MEMBERS.get(0), 1, accept);
         int length = FrameFormat.encodedLength(frame);
         out = ByteBuffer.allocateDirect(length);
         encoded = ByteBuffer.allocateDirect(length);
@@ -57,7 +57,7 @@ public class FrameBenchmark {
     }
 
     @Benchmark
-    public Frame decodeFrame() {
+    public MessageFrame decodeFrame() {
         return FrameFormat.decode(encoded.rewind());
     }
 

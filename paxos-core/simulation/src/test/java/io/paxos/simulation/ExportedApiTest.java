@@ -44,6 +44,6 @@ class ExportedApiTest {
 
     @Test
     void noSignatureNamesAnInternalType() throws IOException, ClassNotFoundException {
-        ExportedApi.assertNoInternalTypeExceptIn();
+        ExportedApi.assertNoInternalType();
     }
 }

@@ -7,6 +7,7 @@ import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.internal.host.placement.Plan;
 import io.paxos.internal.host.placement.PlannedHost;
 import io.paxos.internal.journal.SegmentedJournal;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Founding;
 import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.model.Membership;
@@ -27,7 +28,6 @@ import io.paxos.internal.simulation.world.SharedHardware;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -155,7 +155,7 @@ public final class ScalingModel {
         }
 
         @Override
-        public TraceEvent.@Nullable Loss deliver(NodeId node, Frame frame, int bytes) {
+        public TraceEvent.@Nullable Loss deliver(NodeId node, MessageFrame frame, int bytes) {
             hosts.get(frame.sender().node().number() - 1)
                     .send(bytes, hosts.get(node.number() - 1), () -> cluster.node(node)
                             .receive(frame, bytes));

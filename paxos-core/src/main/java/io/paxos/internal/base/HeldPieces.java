@@ -2,8 +2,8 @@
 package io.paxos.internal.base;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.PieceMemory;
-import io.paxos.message.Frame;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ public final class HeldPieces {
     private boolean isClosed;
 
     /** Returns null unless the frame carries a borrowed piece. */
-    public static @Nullable PieceMemory memoryOf(Frame frame) {
+    public static @Nullable PieceMemory memoryOf(MessageFrame frame) {
         return frame.message() instanceof Message.SnapshotPiece message
                 ? message.piece().memory()
                 : null;

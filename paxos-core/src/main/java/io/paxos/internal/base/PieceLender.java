@@ -21,9 +21,4 @@ public interface PieceLender {
      *     the heap
      */
     IntFunction<PieceMemory> lendPieces();
-
-    /** Implements {@link #lendPieces} for a wrapper of this transport. */
-    static IntFunction<PieceMemory> lendFrom(Object wrapped) {
-        return wrapped instanceof PieceLender lender ? lender.lendPieces() : length -> null;
-    }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade;
 
-import io.paxos.transport.RestartHazard;
+import io.paxos.internal.transport.RestartHazard;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

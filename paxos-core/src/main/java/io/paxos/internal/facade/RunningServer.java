@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.facade;
 
-import io.paxos.transport.RestartHazard;
+import io.paxos.internal.transport.RestartHazard;
 import java.util.Set;
 
 /** What the library reads from a started node or host, besides its API. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.message;
 
-import io.paxos.message.Frame;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -18,10 +17,10 @@ final class BundleFields {
 
     private BundleFields() {}
 
-    static void write(List<Frame> frames, FieldSink out) {
-        Frame previous = frames.get(0);
+    static void write(List<MessageFrame> frames, FieldSink out) {
+        MessageFrame previous = frames.get(0);
         for (int i = 0; i < frames.size(); i++) {
-            Frame frame = frames.get(i);
+            MessageFrame frame = frames.get(i);
             if (!frame.sender().node().equals(previous.sender().node())) {
                 throw new IllegalArgumentException(
                         "bundle: " + frame.sender() + " and " + previous.sender() + " are on different hosts");
@@ -38,7 +37,7 @@ final class BundleFields {
         }
     }
 
-    private static boolean isSameReplica(Frame one, Frame other) {
+    private static boolean isSameReplica(MessageFrame one, MessageFrame other) {
         return one.group() == other.group()
                 && one.boot() == other.boot()
                 && one.sender().equals(other.sender())
@@ -46,11 +45,11 @@ final class BundleFields {
     }
 
     /** @param fromHeader gives the first message the replica that the bundle's header names */
-    static List<Frame> read(FieldSource in, Function<Message, Frame> fromHeader) {
+    static List<MessageFrame> read(FieldSource in, Function<Message, MessageFrame> fromHeader) {
         MessageKind firstKind = readKind(in);
         requireWellFormed(!in.getBoolean(), "its first entry names a replica");
-        Frame last = fromHeader.apply(firstKind.read(in));
-        List<Frame> frames = new ArrayList<>();
+        MessageFrame last = fromHeader.apply(firstKind.read(in));
+        List<MessageFrame> frames = new ArrayList<>();
         frames.add(last);
         do {
             last = readAfter(last, in);
@@ -59,12 +58,13 @@ final class BundleFields {
         return frames;
     }
 
-    private static Frame readAfter(Frame previous, FieldSource in) {
+    private static MessageFrame readAfter(MessageFrame previous, FieldSource in) {
         MessageKind kind = readKind(in);
         if (!in.getBoolean()) {
-            return new Frame(previous.founding(), previous.group(), previous.sender(), previous.boot(), kind.read(in));
+            return new MessageFrame(
+                    previous.founding(), previous.group(), previous.sender(), previous.boot(), kind.read(in));
         }
-        Frame frame = new Frame(
+        MessageFrame frame = new MessageFrame(
                 in.getFoundingId(),
                 in.getInt(),
                 new MemberId(previous.sender().node(), new Incarnation(in.getLong())),

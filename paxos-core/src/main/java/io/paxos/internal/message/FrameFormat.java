@@ -3,7 +3,6 @@ package io.paxos.internal.message;
 
 import io.paxos.internal.model.CorruptValueException;
 import io.paxos.internal.model.PieceMemory;
-import io.paxos.message.Frame;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -18,7 +17,7 @@ import java.util.function.IntFunction;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes and decodes {@link Frame}s. The layout is fixed and big-endian, regardless of the buffer's byte order:
+ * Encodes and decodes {@link MessageFrame}s. The layout is fixed and big-endian, regardless of the buffer's byte order:
  * <pre>
  * offset  0  magic u32            f1 'P' 'X' 'S'
  *         4  version u16          of the message's layout, {@value #VERSION} to {@value #VERSION_MAX}
@@ -36,10 +35,10 @@ import java.util.zip.CRC32C;
  *            value bytes          of all values, one after another
  * </pre>
  *
- * <p>{@link Frame} describes the header fields from the founding id to the boot. A <em>value</em> is the content of a
- * log slot, or a piece of a snapshot. Checksums cover every byte and form a chain. The header's checksum covers that of
- * the fields, which covers those of the values. A value's checksum is computed when its batch is encoded, and travels
- * unchanged across all hops. {@code docs/reference/wire-format.md} describes the layout of each message.
+ * <p>{@link MessageFrame} describes the header fields from the founding id to the boot. A <em>value</em> is the content
+ * of a log slot, or a piece of a snapshot. Checksums cover every byte and form a chain. The header's checksum covers
+ * that of the fields, which covers those of the values. A value's checksum is computed when its batch is encoded, and
+ * travels unchanged across all hops. {@code docs/reference/wire-format.md} describes the layout of each message.
  *
  * <p>Stateless and thread-safe. Works directly on the given buffer, so no other thread may use the buffer during a
  * call. Restores the buffer's limit and byte order.
@@ -102,7 +101,7 @@ public final class FrameFormat {
      *
      * @throws IllegalArgumentException if the length exceeds {@link Integer#MAX_VALUE}
      */
-    public static int encodedLength(Frame frame) {
+    public static int encodedLength(MessageFrame frame) {
         FieldMeter meter = new FieldMeter();
         MessageKind.of(frame.message()).write(frame.message(), meter);
         long length = HEADER_BYTES + meter.fieldBytes() + meter.valueBytes();
@@ -119,7 +118,7 @@ public final class FrameFormat {
      * @throws BufferOverflowException if the frame does not fit; nothing is written
      * @throws IllegalArgumentException if the length exceeds {@link Integer#MAX_VALUE}
      */
-    public static void encode(Frame frame, ByteBuffer out) {
+    public static void encode(MessageFrame frame, ByteBuffer out) {
         encode(frame, encodedLength(frame), out);
     }
 
@@ -129,7 +128,7 @@ public final class FrameFormat {
      * @param length the frame's {@link #encodedLength}
      * @throws BufferOverflowException if the frame does not fit; nothing is written
      */
-    public static void encode(Frame frame, int length, ByteBuffer out) {
+    public static void encode(MessageFrame frame, int length, ByteBuffer out) {
         if (out.remaining() < length) {
             throw new BufferOverflowException();
         }
@@ -156,7 +155,7 @@ public final class FrameFormat {
     }
 
     /** Returns the encoded frame without its last {@code valueBytes}, which must be the bytes of all its values. */
-    public static byte[] encodeHead(Frame frame, int valueBytes) {
+    public static byte[] encodeHead(MessageFrame frame, int valueBytes) {
         int length = encodedLength(frame);
         ByteBuffer head = ByteBuffer.allocate(length - valueBytes);
         MessageKind kind = MessageKind.of(frame.message());
@@ -172,7 +171,7 @@ public final class FrameFormat {
      * @throws BufferOverflowException if the bundle does not fit; the position is unchanged
      * @throws IllegalArgumentException if there are fewer than two frames, or their senders have different node ids
      */
-    public static void encodeBundle(List<Frame> frames, ByteBuffer out) {
+    public static void encodeBundle(List<MessageFrame> frames, ByteBuffer out) {
         if (frames.size() < 2) {
             throw new IllegalArgumentException("bundle: " + frames.size() + " frames are fewer than 2");
         }
@@ -200,7 +199,7 @@ public final class FrameFormat {
      *
      * @throws MalformedFrameException if the bytes are not exactly one bundle
      */
-    public static List<Frame> decodeBundle(ByteBuffer in) {
+    public static List<MessageFrame> decodeBundle(ByteBuffer in) {
         ByteBuffer bundle = in.slice();
         try {
             requireLength(bundle);
@@ -209,7 +208,7 @@ public final class FrameFormat {
                         "frame kind: " + unsignedShortAt(bundle, KIND_OFFSET) + " is no bundle");
             }
             FieldSource body = checkedFields(bundle, 0, bundle.limit(), length -> null);
-            List<Frame> frames = BundleFields.read(body, first -> withSender(first, in.slice(), 0));
+            List<MessageFrame> frames = BundleFields.read(body, first -> withSender(first, in.slice(), 0));
             body.requireExhausted();
             in.position(in.limit());
             return frames;
@@ -223,7 +222,7 @@ public final class FrameFormat {
      * @param end the index after the frame's values, which the buffer need not hold
      */
     private static void writeHeader(
-            Frame frame, int version, int code, ByteBuffer out, int start, int fieldsEnd, int end) {
+            MessageFrame frame, int version, int code, ByteBuffer out, int start, int fieldsEnd, int end) {
         int limit = out.limit();
         int fieldsChecksum = checksumOf(out, start + HEADER_BYTES, fieldsEnd);
         out.limit(limit).position(start);
@@ -291,7 +290,7 @@ public final class FrameFormat {
      * @throws MalformedFrameException if the bytes are not exactly one frame of a known kind. No other exception is
      *     thrown, and the position is unchanged
      */
-    public static Frame decode(ByteBuffer in) {
+    public static MessageFrame decode(ByteBuffer in) {
         return decode(in, length -> null);
     }
 
@@ -299,13 +298,13 @@ public final class FrameFormat {
      * Like {@link #decode(ByteBuffer)}, but copies a snapshot piece into the lender's memory, unless that is null. The
      * caller releases the memory, also after an exception.
      */
-    public static Frame decode(ByteBuffer in, IntFunction<PieceMemory> lender) {
+    public static MessageFrame decode(ByteBuffer in, IntFunction<PieceMemory> lender) {
         int start = in.position();
         int limit = in.limit();
         ByteOrder order = in.order();
         int end = start;
         try {
-            Frame frame = decodeWhole(in.order(ByteOrder.BIG_ENDIAN), start, limit, lender);
+            MessageFrame frame = decodeWhole(in.order(ByteOrder.BIG_ENDIAN), start, limit, lender);
             end = limit;
             return frame;
         } catch (CorruptValueException | BufferUnderflowException | IllegalArgumentException malformed) {
@@ -316,7 +315,7 @@ public final class FrameFormat {
         }
     }
 
-    private static Frame decodeWhole(ByteBuffer in, int start, int end, IntFunction<PieceMemory> lender) {
+    private static MessageFrame decodeWhole(ByteBuffer in, int start, int end, IntFunction<PieceMemory> lender) {
         requireLength(in);
         MessageKind kind = MessageKind.require(
                 unsignedShortAt(in, start + KIND_OFFSET), unsignedShortAt(in, start + VERSION_OFFSET));
@@ -349,12 +348,12 @@ public final class FrameFormat {
         return new FieldSource(in.limit(fieldsEnd).position(fieldsStart), fieldsEnd, end, lender);
     }
 
-    private static Frame withSender(Message message, ByteBuffer in, int start) {
+    private static MessageFrame withSender(Message message, ByteBuffer in, int start) {
         in.position(start + FOUNDING_OFFSET);
         FoundingId founding = new FoundingId(in.getLong(), in.getLong());
         int group = in.getInt();
         MemberId sender = new MemberId(new NodeId(in.getInt()), new Incarnation(in.getLong()));
-        return new Frame(founding, group, sender, in.getLong(), message);
+        return new MessageFrame(founding, group, sender, in.getLong(), message);
     }
 
     /**

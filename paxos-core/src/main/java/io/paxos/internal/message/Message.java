@@ -15,7 +15,6 @@ import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.model.Slots;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -29,7 +28,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The messages between members. The {@link Frame} around a message names its sender.
+ * The messages between members. The {@link MessageFrame} around a message names its sender.
  *
  * <p>A <em>ballot</em> corresponds to a term in Raft, a <em>slot</em> to a log index, and the <em>known-chosen
  * prefix</em> to the commit index. A member's <em>promise</em> is the ballot below which it rejects all proposals. To

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.build.GoldenFile;
-import io.paxos.message.Frame;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -19,21 +18,21 @@ import org.junit.jupiter.api.Test;
 
 class BundleTest {
     /** Each frame differs from its predecessor in one part of the replica, or in none. */
-    private static List<Frame> frames() {
+    private static List<MessageFrame> frames() {
         Message accept = new Message.Accept(SampleFrames.proposal(44, SampleFrames.HIGH));
         Message learned = new Message.Learned(46);
         FoundingId other = new FoundingId(5, 6);
         MemberId next = new MemberId(SampleFrames.N1.node(), new Incarnation(9));
         return List.of(
-                new Frame(SampleFrames.FOUNDING, 7, SampleFrames.N1, 3, accept),
-                new Frame(SampleFrames.FOUNDING, 7, SampleFrames.N1, 3, learned),
-                new Frame(SampleFrames.FOUNDING, 8, SampleFrames.N1, 3, accept),
-                new Frame(other, 8, SampleFrames.N1, 3, learned),
-                new Frame(other, 8, next, 3, learned),
-                new Frame(other, 8, next, 4, learned));
+                new MessageFrame(SampleFrames.FOUNDING, 7, SampleFrames.N1, 3, accept),
+                new MessageFrame(SampleFrames.FOUNDING, 7, SampleFrames.N1, 3, learned),
+                new MessageFrame(SampleFrames.FOUNDING, 8, SampleFrames.N1, 3, accept),
+                new MessageFrame(other, 8, SampleFrames.N1, 3, learned),
+                new MessageFrame(other, 8, next, 3, learned),
+                new MessageFrame(other, 8, next, 4, learned));
     }
 
-    static byte[] encoded(List<Frame> frames) {
+    static byte[] encoded(List<MessageFrame> frames) {
         ByteBuffer out = ByteBuffer.allocate(
                 1 + frames.stream().mapToInt(FrameFormat::encodedLength).sum());
         FrameFormat.encodeBundle(frames, out.order(ByteOrder.LITTLE_ENDIAN).position(1));
@@ -49,15 +48,15 @@ class BundleTest {
 
     @Test
     void everyKindOfMessageCanBeBundled() {
-        List<Frame> all =
+        List<MessageFrame> all =
                 SampleFrames.messages().stream().map(SampleFrames::frame).toList();
         assertEquals(all, FrameFormat.decodeBundle(ByteBuffer.wrap(encoded(all))));
     }
 
     @Test
     void aBundleNeedsTwoFramesOfOneHost() {
-        Frame first = frames().get(0);
-        Frame foreign = new Frame(first.founding(), 7, SampleFrames.N2, 3, first.message());
+        MessageFrame first = frames().get(0);
+        MessageFrame foreign = new MessageFrame(first.founding(), 7, SampleFrames.N2, 3, first.message());
         assertThrows(IllegalArgumentException.class, () -> encoded(List.of(first)));
         assertThrows(IllegalArgumentException.class, () -> encoded(List.of(first, foreign)));
     }

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message.RefusalReason;
 import io.paxos.internal.model.Ballot;
-import io.paxos.message.Frame;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
 import java.nio.BufferOverflowException;
@@ -70,7 +69,7 @@ class FrameFormatTest {
     @Test
     void everyMessageRoundTripsInHeapAndDirectBuffersOfEitherByteOrder() {
         for (Message message : SampleFrames.messages()) {
-            Frame frame = SampleFrames.frame(message);
+            MessageFrame frame = SampleFrames.frame(message);
             int length = FrameFormat.encodedLength(frame);
             for (ByteBuffer buffer : List.of(ByteBuffer.allocate(length + 9), ByteBuffer.allocateDirect(length + 9))) {
                 buffer.position(4).order(ByteOrder.LITTLE_ENDIAN);
@@ -90,7 +89,8 @@ class FrameFormatTest {
     void refusalReasonsAndNoneValuesRoundTrip() {
         for (RefusalReason reason : RefusalReason.values()) {
             Message message = new Message.ForwardRefused(reason, 1, SampleFrames.N1, Ballot.NONE, 0);
-            Frame frame = new Frame(FoundingId.NONE, Integer.MAX_VALUE, SampleFrames.N3, Long.MAX_VALUE, message);
+            MessageFrame frame =
+                    new MessageFrame(FoundingId.NONE, Integer.MAX_VALUE, SampleFrames.N3, Long.MAX_VALUE, message);
             ByteBuffer out = ByteBuffer.allocate(FrameFormat.encodedLength(frame));
             FrameFormat.encode(frame, out);
             assertEquals(frame, FrameFormat.decode(out.flip()));
@@ -109,7 +109,7 @@ class FrameFormatTest {
 
     @Test
     void aBufferThatIsTooSmallIsLeftAsItWas() {
-        Frame frame = SampleFrames.frame(new Message.Accept(SampleFrames.proposal(44, SampleFrames.HIGH)));
+        MessageFrame frame = SampleFrames.frame(new Message.Accept(SampleFrames.proposal(44, SampleFrames.HIGH)));
         ByteBuffer small = ByteBuffer.allocate(FrameFormat.encodedLength(frame) - 1);
         assertThrows(BufferOverflowException.class, () -> FrameFormat.encode(frame, small));
         assertEquals(ByteBuffer.allocate(small.capacity()), small);

@@ -12,7 +12,6 @@ import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.model.Slots;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
 import io.paxos.message.MalformedFrameException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -66,7 +65,7 @@ class FrameFuzzTest {
         eachCase(random -> {
             byte[] bytes = sealed(mutated(random));
             assertBoundedAllocation(bytes);
-            Frame frame = decodeOrRefuse(bytes);
+            MessageFrame frame = decodeOrRefuse(bytes);
             if (frame != null) {
                 decoded[0]++;
                 ByteBuffer again = ByteBuffer.allocate(FrameFormat.encodedLength(frame));
@@ -196,12 +195,12 @@ class FrameFuzzTest {
         return copy;
     }
 
-    private static Frame decode(byte[] bytes) {
+    private static MessageFrame decode(byte[] bytes) {
         return FrameFormat.decode(ByteBuffer.wrap(bytes));
     }
 
     /** The frame, or null if it was refused. */
-    private static Frame decodeOrRefuse(byte[] bytes) {
+    private static MessageFrame decodeOrRefuse(byte[] bytes) {
         try {
             return decode(bytes);
         } catch (MalformedFrameException refused) {

@@ -15,7 +15,6 @@ import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.model.Slots;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -39,7 +38,7 @@ import net.jqwik.api.Tuple;
 class FrameRoundTripTest {
 
     @Property(tries = 4_000)
-    void everyFrameRoundTrips(@ForAll("frames") Frame frame) {
+    void everyFrameRoundTrips(@ForAll("frames") MessageFrame frame) {
         int length = FrameFormat.encodedLength(frame);
         ByteBuffer bytes = ByteBuffer.allocate(length);
         FrameFormat.encode(frame, bytes);
@@ -49,13 +48,13 @@ class FrameRoundTripTest {
     }
 
     @Provide
-    Arbitrary<Frame> frames() {
+    Arbitrary<MessageFrame> frames() {
         Arbitrary<Message> messages = Arbitraries.of(MessageKind.values())
                 .flatMap(kind -> messages(kind).map(Message.class::cast));
         Arbitrary<Integer> groups = Arbitraries.integers().greaterOrEqual(0);
         return Combinators.combine(
                         foundingIds(), groups, members(), Arbitraries.longs().greaterOrEqual(1), messages)
-                .as(Frame::new);
+                .as(MessageFrame::new);
     }
 
     private static Arbitrary<Long> times() {

@@ -10,7 +10,6 @@ import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.model.Slots;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
 import java.util.ArrayList;
@@ -124,9 +123,14 @@ class MessageTest {
     @Test
     void aFrameNamesItsSender() {
         Message message = new Message.Canvass(1, 0);
-        assertThrows(IllegalArgumentException.class, () -> new Frame(FoundingId.NONE, 0, MemberId.NONE, 1, message));
-        assertThrows(IllegalArgumentException.class, () -> new Frame(FoundingId.NONE, 0, SampleFrames.N1, 0, message));
-        assertThrows(IllegalArgumentException.class, () -> new Frame(FoundingId.NONE, -1, SampleFrames.N1, 1, message));
+        assertThrows(
+                IllegalArgumentException.class, () -> new MessageFrame(FoundingId.NONE, 0, MemberId.NONE, 1, message));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> new MessageFrame(FoundingId.NONE, 0, SampleFrames.N1, 0, message));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> new MessageFrame(FoundingId.NONE, -1, SampleFrames.N1, 1, message));
     }
 
     private static Message.Promise promise(List<Proposal> votes, List<SlotRange> unknown) {

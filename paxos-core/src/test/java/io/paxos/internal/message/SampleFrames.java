@@ -13,7 +13,6 @@ import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.model.Slots;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -168,8 +167,8 @@ final class SampleFrames {
                 new Message.Declaration(List.of(new NodeId(1), new NodeId(4)), List.of(new NodeId(2)), true));
     }
 
-    static Frame frame(Message message) {
-        return new Frame(FOUNDING, 0, N1, 3, message);
+    static MessageFrame frame(Message message) {
+        return new MessageFrame(FOUNDING, 0, N1, 3, message);
     }
 
     static byte[] encoded(Message message) {

@@ -11,7 +11,6 @@ import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.CorruptValueException;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.SessionId;
 import java.io.IOException;
@@ -51,7 +50,7 @@ final class WireFuzzTest {
     }
 
     private static void decodeFrame(byte[] bytes) {
-        Frame frame;
+        MessageFrame frame;
         try {
             frame = FrameFormat.decode(ByteBuffer.wrap(bytes));
         } catch (MalformedFrameException refused) {

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.ClusterLayout;
 import io.paxos.internal.facade.EndpointStatus;
-import io.paxos.transport.RestartHazard;
+import io.paxos.internal.transport.RestartHazard;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientLogin;
 import io.paxos.transport.netty.ClientRight;

@@ -2,6 +2,7 @@
 package io.paxos.examples.manual;
 
 import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.message.Frame;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
@@ -39,8 +40,8 @@ final class BusTransport implements Transport {
 
     @Override
     public void send(NodeId to, Frame frame) {
-        byte[] bytes = new byte[FrameFormat.encodedLength(frame)];
-        FrameFormat.encode(frame, ByteBuffer.wrap(bytes));
+        byte[] bytes = new byte[FrameFormat.encodedLength((MessageFrame) frame)];
+        FrameFormat.encode((MessageFrame) frame, ByteBuffer.wrap(bytes));
         bus.offer(to, bytes);
     }
 

@@ -11,13 +11,13 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.paxos.internal.base.PieceLender;
 import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.MemberAddress;
-import io.paxos.internal.model.PieceMemory;
+import io.paxos.internal.transport.RestartHazard;
 import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
-import io.paxos.transport.RestartHazard;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.EventLoops;
@@ -25,10 +25,13 @@ import io.paxos.transport.netty.internal.connect.NettyVersion;
 import io.paxos.transport.netty.internal.connect.SharedLoops;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.guard.UnidentifiedConnections;
+import io.paxos.transport.netty.internal.member.ConnectionSecurity;
 import io.paxos.transport.netty.internal.member.DuplicateNodes;
 import io.paxos.transport.netty.internal.member.HandshakeInfo;
 import io.paxos.transport.netty.internal.member.MemberPort;
 import io.paxos.transport.netty.internal.member.MemberTls;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
+import io.paxos.transport.netty.internal.member.NettyTransportCounters;
 import io.paxos.transport.netty.internal.member.OutboundLink;
 import io.paxos.transport.netty.internal.member.OwnAddress;
 import io.paxos.transport.netty.internal.member.PeerDirectory;
@@ -56,13 +59,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries protocol messages ({@linkplain Frame frames}) between members over TCP, with or without mutual TLS.
+ * Carries protocol messages ({@linkplain MessageFrame frames}) between members over TCP, with or without mutual TLS.
  * <pre>{@code
  * Transport transport = NettyTransport.builder()
  *         .peers("n1=10.0.0.1:7101,n2=10.0.0.2:7101,n3=10.0.0.3:7101")
@@ -88,7 +90,7 @@ import org.slf4j.LoggerFactory;
  * logs the error and closes the connection.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
-public final class NettyTransport implements Transport, PieceLender {
+public final class NettyTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
     private static final long CLOSE_SECONDS_MAX = 3;
@@ -98,6 +100,7 @@ public final class NettyTransport implements Transport, PieceLender {
     private final PiecePool pieces;
     private final TransportMetrics metrics = new TransportMetrics();
     private final RateLimitedLog warnings = new RateLimitedLog(LOG, System::nanoTime);
+    private final Extensions extensions = new OwnExtensions();
     private final AtomicBoolean started = new AtomicBoolean();
     private volatile boolean joining;
     private volatile boolean carriesGroups;
@@ -232,34 +235,10 @@ public final class NettyTransport implements Transport, PieceLender {
         carriesGroups = true;
     }
 
-    /** Only the node calls this. */
-    @Override
-    public IntFunction<PieceMemory> lendPieces() {
-        return pieces.lendPieces();
-    }
-
-    @Override
-    public void joining() {
-        joining = true;
-    }
-
     @Override
     public void members(List<Peer> peers) {
         members = List.copyOf(peers);
         applyMembers();
-    }
-
-    @Override
-    public void addressHints(Map<NodeId, String> addresses) {
-        Running current = running;
-        if (current != null) {
-            current.links().updateHints(addresses);
-        }
-    }
-
-    @Override
-    public Optional<MemberAddress> connectionTo(NodeId peer) {
-        return Optional.ofNullable(linkTo(peer)).map(OutboundLink::connectedProcess);
     }
 
     private synchronized void applyMembers() {
@@ -275,7 +254,7 @@ public final class NettyTransport implements Transport, PieceLender {
         if (link == null) {
             metrics.framesDropped.increment();
         } else {
-            link.offer(frame);
+            link.offer((MessageFrame) frame);
         }
     }
 
@@ -305,15 +284,6 @@ public final class NettyTransport implements Transport, PieceLender {
     }
 
     /**
-     * Returns whether the node may run its protocol work on the I/O threads. It may not if the application supplied the
-     * event loops, because those have other work.
-     */
-    @Override
-    public boolean lendsThreads() {
-        return settings.eventLoopGroup() == null;
-    }
-
-    /**
      * Returns the transport's event loops. A client endpoint that shares them saves one thread switch in each
      * direction. Event loops that the transport created end when it closes.
      *
@@ -333,7 +303,7 @@ public final class NettyTransport implements Transport, PieceLender {
         return link != null && link.isOpen();
     }
 
-    /** Returns the version of the frame format on the latest connection to the peer, or 1 if there has been none. */
+    /** Returns the version of the frame format on the latest connection to the peer, or 7 if there has been none. */
     @Override
     public int frameVersion(NodeId peer) {
         OutboundLink link = linkTo(peer);
@@ -363,94 +333,15 @@ public final class NettyTransport implements Transport, PieceLender {
         return tls == null ? TlsMode.OFF : tls.mode();
     }
 
-    /** Returns whether the open connections to and from a peer use TLS. */
-    public ConnectionSecurity security(NodeId peer) {
-        Running current = running;
-        OutboundLink link = linkTo(peer);
-        return current == null || link == null
-                ? ConnectionSecurity.NOT_CONNECTED
-                : link.security().combineWith(current.local().registry().security(peer));
-    }
-
-    @Override
-    public boolean requiresTls() {
-        return tlsMode() == TlsMode.REQUIRED;
-    }
-
-    @Override
-    public Optional<Instant> certificateExpiry() {
-        Running current = running;
-        return Optional.ofNullable(current == null ? null : current.local().tls())
-                .map(MemberTls::certificateExpiry);
-    }
-
-    @Override
-    public List<String> problems() {
-        Running current = running;
-        if (current == null || closed) {
-            return List.of();
-        }
-        MemberTls tls = current.local().tls();
-        List<String> problems = new ArrayList<>(tls == null ? List.of() : tls.problems());
-        problems.addAll(tlsFailures.problems(current.local().directory().activePeers().stream()
-                .filter(peer -> !isReachable(peer))
-                .toList()));
-        if (current.acceptedChannels().isEmpty()) { // A connection shows that the peers run on this machine.
-            addressProblem.ifPresent(problems::add);
-        }
-        problems.addAll(current.links().sizeProblems());
-        problems.addAll(current.local().duplicates().problems());
-        return problems;
-    }
-
-    @Override
-    public Set<RestartHazard> restartHazards() {
-        Running current = running;
-        MemberTls tls = current == null || closed ? null : current.local().tls();
-        return tls == null ? Set.of() : tls.restartHazards();
-    }
-
-    /** Returns whether the peer's address answers, but TLS fails. {@link #problems} has the reason. */
-    @Override
-    public boolean failsTlsWith(NodeId peer) {
-        return tlsFailures.failsWith(peer);
-    }
-
-    @Override
-    public Optional<Set<NodeId>> addressedNodes() {
-        return Optional.of(Collections.unmodifiableSet(settings.peers().keySet()));
-    }
-
-    /** Returns the current values of the counters. */
-    public NettyTransportCounters counters() {
-        return metrics.counters();
-    }
-
-    @Override
-    public Map<String, Long> counterValues() {
-        return metrics.byName();
-    }
-
-    @Override
-    public void checkAddress(String address) {
-        Address.parse("address", address);
-    }
-
-    @Override
-    public Optional<String> advertisedAddress() {
-        Running current = running;
-        if (current == null) {
-            return Optional.empty();
-        }
-        return Optional.ofNullable(current.local().directory().announcement().address())
-                .filter(address -> !address.isWildcard())
-                .map(Address::toString);
-    }
-
     /** Returns the listening address with the actual port, or null before the start. */
     public @Nullable InetSocketAddress localAddress() {
         Running current = running;
         return current == null ? null : (InetSocketAddress) current.server().localAddress();
+    }
+
+    @Override
+    public Extensions extensions() {
+        return extensions;
     }
 
     @Override
@@ -491,5 +382,120 @@ public final class NettyTransport implements Transport, PieceLender {
     @Override
     public String toString() {
         return "Netty transport, " + settings;
+    }
+
+    private final class OwnExtensions implements NettyExtensions {
+        @Override
+        @SuppressWarnings("ReferenceEquality") // A wrapper may equal the transport that it wraps.
+        public Optional<PieceLender> lenderFor(Transport outermost) {
+            return outermost == NettyTransport.this ? Optional.of(pieces::lendPieces) : Optional.empty();
+        }
+
+        @Override
+        public Optional<Set<NodeId>> addressedNodes() {
+            return Optional.of(Collections.unmodifiableSet(settings.peers().keySet()));
+        }
+
+        @Override
+        public Optional<MemberAddress> connectionTo(NodeId peer) {
+            return Optional.ofNullable(linkTo(peer)).map(OutboundLink::connectedProcess);
+        }
+
+        @Override
+        public void addressHints(Map<NodeId, String> addresses) {
+            Running current = running;
+            if (current != null) {
+                current.links().updateHints(addresses);
+            }
+        }
+
+        @Override
+        public void joining() {
+            joining = true;
+        }
+
+        @Override
+        public Optional<String> advertisedAddress() {
+            Running current = running;
+            if (current == null) {
+                return Optional.empty();
+            }
+            return Optional.ofNullable(
+                            current.local().directory().announcement().address())
+                    .filter(address -> !address.isWildcard())
+                    .map(Address::toString);
+        }
+
+        @Override
+        public void checkAddress(String address) {
+            Address.parse("address", address);
+        }
+
+        @Override
+        public Map<String, Long> counterValues() {
+            return metrics.byName();
+        }
+
+        @Override
+        public boolean requiresTls() {
+            return tlsMode() == TlsMode.REQUIRED;
+        }
+
+        @Override
+        public Optional<Instant> certificateExpiry() {
+            Running current = running;
+            return Optional.ofNullable(current == null ? null : current.local().tls())
+                    .map(MemberTls::certificateExpiry);
+        }
+
+        @Override
+        public List<String> problems() {
+            Running current = running;
+            if (current == null || closed) {
+                return List.of();
+            }
+            MemberTls tls = current.local().tls();
+            List<String> problems = new ArrayList<>(tls == null ? List.of() : tls.problems());
+            problems.addAll(tlsFailures.problems(current.local().directory().activePeers().stream()
+                    .filter(peer -> !isReachable(peer))
+                    .toList()));
+            if (current.acceptedChannels().isEmpty()) { // A connection shows that the peers run on this machine.
+                addressProblem.ifPresent(problems::add);
+            }
+            problems.addAll(current.links().sizeProblems());
+            problems.addAll(current.local().duplicates().problems());
+            return problems;
+        }
+
+        @Override
+        public Set<RestartHazard> restartHazards() {
+            Running current = running;
+            MemberTls tls = current == null || closed ? null : current.local().tls();
+            return tls == null ? Set.of() : tls.restartHazards();
+        }
+
+        @Override
+        public boolean failsTlsWith(NodeId peer) {
+            return tlsFailures.failsWith(peer);
+        }
+
+        @Override
+        public boolean lendsThreads() {
+            return settings.eventLoopGroup() == null;
+        }
+
+        @Override
+        public ConnectionSecurity security(NodeId peer) {
+            Running current = running;
+            OutboundLink link = linkTo(peer);
+            return current == null || link == null
+                    ? ConnectionSecurity.NOT_CONNECTED
+                    : link.security().combineWith(current.local().registry().security(peer));
+        }
+
+        @Override
+        public NettyTransportCounters counters() {
+            return metrics.counters();
+        }
     }
 }

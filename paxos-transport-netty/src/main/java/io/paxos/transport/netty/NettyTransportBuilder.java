@@ -17,7 +17,6 @@ import io.paxos.transport.netty.internal.member.TlsSettings;
 import io.paxos.transport.netty.internal.member.TransportLimits;
 import io.paxos.transport.netty.internal.member.TransportSettings;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
-import io.paxos.transport.netty.internal.tls.CredentialSource;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -151,7 +150,6 @@ public final class NettyTransportBuilder {
     }
 
     /** Enables mutual TLS with credentials that need not be files. */
-    @SuppressWarnings("exports") // for the library's Spring support
     public NettyTransportBuilder tlsFrom(CredentialSource source) {
         tlsSource = source;
         return this;

@@ -10,8 +10,9 @@ import static io.paxos.transport.netty.internal.member.Fixtures.introduction;
 import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.paxos.message.Frame;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.internal.tls.DevelopmentCa;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -34,7 +35,7 @@ class BacklogSocketTest {
     /** Fits into one TLS record, so that the receiver decrypts nothing before the last byte. */
     private static final int VALUE_BYTES = 12_000;
 
-    private final List<Frame> received = new CopyOnWriteArrayList<>();
+    private final List<MessageFrame> received = new CopyOnWriteArrayList<>();
     private volatile boolean isSlow;
     private int sentFrames;
 
@@ -46,7 +47,7 @@ class BacklogSocketTest {
     void theReceiverReportsABacklogWhileAFrameIsArriving(boolean usesTls) throws IOException {
         withLink(usesTls, (sender, receiver) -> {
             isSlow = true;
-            Frame frame = accept(1, 1, VALUE_BYTES);
+            MessageFrame frame = accept(1, 1, VALUE_BYTES);
             sender.send(N2, frame);
             sender.flush();
             until("n2 reports n1", () -> receiver.backloggedPeers().equals(Set.of(N1)));
@@ -83,7 +84,7 @@ class BacklogSocketTest {
         try (ServerSocket link = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 NettyTransport sender = transport(N1, ca, senderPort, link.getLocalPort());
                 NettyTransport receiver = transport(N2, ca, senderPort, receiverPort)) {
-            receiver.start(introduction(2, 1), received::add);
+            receiver.start(introduction(2, 1), arriving -> received.add((MessageFrame) arriving));
             sender.start(introduction(1, 1), frame -> {});
             try (Socket near = link.accept();
                     Socket far = new Socket(InetAddress.getLoopbackAddress(), receiverPort)) {

@@ -20,6 +20,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.member.MemberRules;
 import io.paxos.transport.netty.internal.tls.CertificateNames;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
+import io.paxos.transport.netty.internal.tls.DevelopmentCa;
 import io.paxos.transport.netty.internal.tls.SampleCa;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.File;

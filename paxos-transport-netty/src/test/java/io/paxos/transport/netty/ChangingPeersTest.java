@@ -22,7 +22,9 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Ballot;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -35,11 +37,14 @@ import io.paxos.transport.Transport;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.member.Announcement;
 import io.paxos.transport.netty.internal.member.Announcement.SenderStatus;
+import io.paxos.transport.netty.internal.member.ConnectionSecurity;
 import io.paxos.transport.netty.internal.member.ControlCodec;
 import io.paxos.transport.netty.internal.member.ControlFrame;
 import io.paxos.transport.netty.internal.member.FakePeer;
 import io.paxos.transport.netty.internal.member.Fixtures;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
 import io.paxos.transport.netty.internal.member.PeerRegistry;
+import io.paxos.transport.netty.internal.tls.DevelopmentCa;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -79,7 +84,7 @@ class ChangingPeersTest {
             return new Peer(
                     id(),
                     self.self().incarnation(),
-                    transport.advertisedAddress().orElseThrow(),
+                    TransportExtensions.of(transport).advertisedAddress().orElseThrow(),
                     false);
         }
 
@@ -102,7 +107,7 @@ class ChangingPeersTest {
         leader.list(stale.asVoter(), leader.asVoter());
         exchange(stale, leader);
         assertEquals(FrameFormat.VERSION_MAX, stale.transport.frameVersion(N2));
-        assertEquals(ConnectionSecurity.TLS, stale.transport.security(N2));
+        assertEquals(ConnectionSecurity.TLS, NettyExtensions.of(stale.transport).security(N2));
 
         leader.transport.close();
         until("the unknown node is forgotten", () -> stale.transport.frameVersion(N2) == FrameFormat.PEER_VERSION_MIN);
@@ -119,9 +124,9 @@ class ChangingPeersTest {
                     .reconnect(never, never)
                     .peer(N1, HOST, contact.port())
                     .build();
-            transport.joining();
+            TransportExtensions.of(transport).joining();
             Started joiner = start(introduction(3, 1), transport);
-            until("the refusal", () -> transport.counters().hellosRefused() == 1);
+            until("the refusal", () -> NettyExtensions.of(transport).counters().hellosRefused() == 1);
             assertFalse(contact.transport.isReachable(N3));
 
             contact.list(contact.asVoter(), joiner.asVoter());
@@ -225,8 +230,10 @@ class ChangingPeersTest {
         Started node = start(1, builder().tls(ca.issue(directory, CLUSTER, N1)));
         Started claimant = start(2, builder().tls(byHost));
         claimant.list(node.asVoter(), claimant.asVoter());
-        until("two refusals", () -> node.transport.counters().hellosRefused() >= 2);
-        assertEquals(0, node.transport.counters().connectionsAccepted());
+        until(
+                "two refusals",
+                () -> NettyExtensions.of(node.transport).counters().hellosRefused() >= 2);
+        assertEquals(0, NettyExtensions.of(node.transport).counters().connectionsAccepted());
 
         node.list(node.asVoter(), claimant.asVoter());
         exchange(node, claimant);
@@ -274,7 +281,7 @@ class ChangingPeersTest {
                 RawConnection inbound = RawConnection.to(node.localAddress().getPort(), null)) {
             inbound.exchange(hello(greeting(2, 1)
                     .addressedTo(N1, new Announcement(SenderStatus.LISTED, new Address(HOST, peer.port())))));
-            until("two refusals", () -> node.counters().hellosRefused() >= 2);
+            until("two refusals", () -> NettyExtensions.of(node).counters().hellosRefused() >= 2);
             assertEquals(List.of(), refusals);
             node.members(List.of(new Peer(N2, Incarnation.NONE, "", false)));
             until("the refusal of a member counts", () -> !refusals.isEmpty());
@@ -318,7 +325,7 @@ class ChangingPeersTest {
     private Started start(Introduction self, NettyTransport transport) throws IOException {
         transports.add(transport);
         Set<MemberId> senders = ConcurrentHashMap.newKeySet();
-        transport.start(self, frame -> senders.add(frame.sender()));
+        transport.start(self, frame -> senders.add(((MessageFrame) frame).sender()));
         return new Started(self, transport, senders);
     }
 
@@ -328,7 +335,7 @@ class ChangingPeersTest {
     }
 
     private static void deliver(Started from, Started to) {
-        Frame frame = new Frame(
+        MessageFrame frame = new MessageFrame(
                 new FoundingId(7, 8),
                 0,
                 from.self.self(),

@@ -14,7 +14,6 @@ class ExportedApiTest {
 
     @Test
     void noSignatureNamesAnInternalType() throws IOException, ClassNotFoundException {
-        ExportedApi.assertNoInternalTypeExceptIn(
-                "NettyClientEndpointBuilder", "NettyTransport", "NettyTransportBuilder");
+        ExportedApi.assertNoInternalType();
     }
 }

@@ -18,17 +18,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.transport.Introduction;
+import io.paxos.transport.netty.internal.member.ConnectionSecurity;
 import io.paxos.transport.netty.internal.member.ControlFrame;
 import io.paxos.transport.netty.internal.member.HandshakeInfo;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
+import io.paxos.transport.netty.internal.tls.DevelopmentCa;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -92,7 +95,8 @@ class ForgedHelloTest {
                 assertInstanceOf(ControlFrame.Welcome.class, forged.exchange(helloOf(OTHER_INCARNATION, 1)));
                 cluster.start(N2, TlsMode.OFF);
                 cluster.awaitConnected();
-                assertEquals(0, cluster.transport(N2).counters().hellosRefused());
+                assertEquals(
+                        0, NettyExtensions.of(cluster.transport(N2)).counters().hellosRefused());
             }
         }
     }
@@ -131,13 +135,16 @@ class ForgedHelloTest {
             cluster.start(N2, TlsMode.REQUIRED);
             cluster.awaitConnected();
             cluster.node(N2).submitAndWait(new byte[Long.BYTES], TlsCluster.TIMEOUT);
-            assertEquals(0, cluster.transport(N2).counters().hellosRefused(), "n1 remembers no forged hello");
+            assertEquals(
+                    0,
+                    NettyExtensions.of(cluster.transport(N2)).counters().hellosRefused(),
+                    "n1 remembers no forged hello");
             assertFalse(promisedForgedBallot(cluster, n2));
         }
     }
 
     private void assertRefused(TlsCluster cluster, byte[] bytes) throws Exception {
-        long accepted = cluster.transport(N1).counters().connectionsAccepted();
+        long accepted = NettyExtensions.of(cluster.transport(N1)).counters().connectionsAccepted();
         TlsFiles n3 = cluster.files.get(N3);
         SSLContext anonymous = SSLContext.getInstance("TLSv1.3");
         anonymous.init(
@@ -158,12 +165,15 @@ class ForgedHelloTest {
             assertEquals(new ControlFrame.Refusal(ControlFrame.Reason.ofCode(9), "refused"), forged.exchange(bytes));
             assertNull(forged.exchange(bytes), "the connection is closed");
         }
-        assertEquals(accepted, cluster.transport(N1).counters().connectionsAccepted());
+        assertEquals(
+                accepted, NettyExtensions.of(cluster.transport(N1)).counters().connectionsAccepted());
     }
 
     private static void stopN2(TlsCluster cluster) {
         cluster.node(N2).close();
-        until("n2 is disconnected", () -> cluster.transport(N1).security(N2) == ConnectionSecurity.NOT_CONNECTED);
+        until(
+                "n2 is disconnected",
+                () -> NettyExtensions.of(cluster.transport(N1)).security(N2) == ConnectionSecurity.NOT_CONNECTED);
     }
 
     private static byte[] helloOf(MemberId claimed, long boot) {
@@ -174,8 +184,8 @@ class ForgedHelloTest {
         long openSlot = DetailedStatus.of(cluster.node(N1).status()).knownChosen() + 5;
         Value value = new Batch(0, 0, 1, List.of(Command.noOp())).encode(); // A malformed one could stop n1.
         Message message = new Message.Accept(new Proposal(openSlot, forgedBallot(claimed), value));
-        return encoded(
-                new Frame(DetailedStatus.of(cluster.node(N1).status()).founding(), 0, claimed, HIGH_BOOT, message));
+        return encoded(new MessageFrame(
+                DetailedStatus.of(cluster.node(N1).status()).founding(), 0, claimed, HIGH_BOOT, message));
     }
 
     private static Ballot forgedBallot(MemberId claimed) {

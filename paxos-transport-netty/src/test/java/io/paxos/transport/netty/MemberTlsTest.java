@@ -29,14 +29,17 @@ import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.guard.TlsHandshakeLimit;
+import io.paxos.transport.netty.internal.member.ConnectionSecurity;
 import io.paxos.transport.netty.internal.member.ControlFrame;
 import io.paxos.transport.netty.internal.member.Fixtures;
 import io.paxos.transport.netty.internal.member.HandshakeInfo;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
 import io.paxos.transport.netty.internal.member.OutboundConnection;
 import io.paxos.transport.netty.internal.member.PeerConnector;
 import io.paxos.transport.netty.internal.member.TransportContext;
 import io.paxos.transport.netty.internal.member.TransportLimits;
 import io.paxos.transport.netty.internal.tls.CertificateNames;
+import io.paxos.transport.netty.internal.tls.DevelopmentCa;
 import io.paxos.transport.netty.internal.tls.PemFile;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -180,7 +183,7 @@ class MemberTlsTest {
         }
         NettyTransport n2 = start(2, builder().tls(issue(N2_URI, -1, 30)));
         until("n2 is connected", () -> n2.isReachable(N1));
-        assertEquals(ConnectionSecurity.TLS, n1.security(N2));
+        assertEquals(ConnectionSecurity.TLS, NettyExtensions.of(n1).security(N2));
     }
 
     @Test
@@ -223,7 +226,7 @@ class MemberTlsTest {
         NettyTransport n1 = start(1, n1().tlsMode(TlsMode.OPTIONAL));
         NettyTransport n2 = start(2, builder().tls(issue(N2_URI, -9, -1)).tlsMode(TlsMode.OPTIONAL));
         until("both directions", () -> n1.isReachable(N2) && n2.isReachable(N1));
-        assertEquals(ConnectionSecurity.PLAIN, n1.security(N2));
+        assertEquals(ConnectionSecurity.PLAIN, NettyExtensions.of(n1).security(N2));
         awaitLine(connectorLog, "n1: n2 did not accept TLS (certificate expired at ");
     }
 
@@ -266,8 +269,12 @@ class MemberTlsTest {
         NettyTransport n2 = start(2, builder());
         until(
                 "three attempts each",
-                () -> n1.counters().strangersClosed() >= 3 && n2.counters().strangersClosed() >= 3);
-        assertEquals(0, n1.counters().connectionsAccepted() + n2.counters().connectionsAccepted());
+                () -> NettyExtensions.of(n1).counters().strangersClosed() >= 3
+                        && NettyExtensions.of(n2).counters().strangersClosed() >= 3);
+        assertEquals(
+                0,
+                NettyExtensions.of(n1).counters().connectionsAccepted()
+                        + NettyExtensions.of(n2).counters().connectionsAccepted());
         awaitLine(log, "it uses plain TCP, but this node requires TLS");
     }
 

@@ -29,6 +29,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.message.Frame;
 import io.paxos.transport.CopyRefusal;
 import io.paxos.transport.Transport;
@@ -38,6 +39,7 @@ import io.paxos.transport.netty.internal.member.ControlFrame.Reason;
 import io.paxos.transport.netty.internal.member.ControlFrame.Refusal;
 import io.paxos.transport.netty.internal.member.FakePeer;
 import io.paxos.transport.netty.internal.member.Fixtures;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -84,7 +86,7 @@ class NettySocketsTest {
                 assertTrue(isClosedByTheOtherEnd(stranger));
             }
         }
-        assertEquals(STRANGERS, node.counters().strangersClosed());
+        assertEquals(STRANGERS, NettyExtensions.of(node).counters().strangersClosed());
         assertEquals(
                 List.of("n1: closed a connection from /" + first + ": it looks like HTTP: 'GET / HTTP/1.1\\r\\n'"),
                 lines(log));
@@ -105,7 +107,9 @@ class NettySocketsTest {
             }
             NettyTransport member = start(2, 1, builder().peer(N1, LOOPBACK, port), frame -> {});
             until("the member is connected", () -> member.isReachable(N1));
-            until("the oldest are closed", () -> node.counters().strangersClosed() >= STRANGERS - 4);
+            until(
+                    "the oldest are closed",
+                    () -> NettyExtensions.of(node).counters().strangersClosed() >= STRANGERS - 4);
         } finally {
             for (Socket socket : idle) {
                 socket.close();
@@ -158,7 +162,7 @@ class NettySocketsTest {
         byte[] refusal = ControlCodec.encode(new Refusal(Reason.OLD_BOOT, "n1 is an older copy"));
         try (FakePeer refusing = new FakePeer(hello -> refusal).listening()) {
             NettyTransport node = start(1, 1, builder().peer(N2, LOOPBACK, refusing.port()), frame -> {});
-            until("refused twice", () -> node.counters().hellosRefused() > 1);
+            until("refused twice", () -> NettyExtensions.of(node).counters().hellosRefused() > 1);
             assertEquals(
                     "n1: cannot connect to n2 at /127.0.0.1:" + refusing.port()
                             + ": refused by n2 (OLD_BOOT): n1 is an older copy",
@@ -179,8 +183,12 @@ class NettySocketsTest {
     @Test
     void aFrameLargerThanThePeerTakesIsDroppedAndTheConnectionStays() throws Exception {
         int port = Ports.free();
-        Set<Frame> arrived = ConcurrentHashMap.newKeySet();
-        start(2, 1, builder().bind(LOOPBACK, port).frameBytesMax(8_192).peer(N1, LOOPBACK, 1), arrived::add);
+        Set<MessageFrame> arrived = ConcurrentHashMap.newKeySet();
+        start(
+                2,
+                1,
+                builder().bind(LOOPBACK, port).frameBytesMax(8_192).peer(N1, LOOPBACK, 1),
+                arriving -> arrived.add((MessageFrame) arriving));
         NettyTransport node = start(1, 1, builder().peer(N2, LOOPBACK, port), frame -> {});
         until("connected", () -> node.isReachable(N2));
         node.send(N2, accept(1, 1, 8_192));
@@ -188,8 +196,8 @@ class NettySocketsTest {
         node.flush();
         until("the smaller arrived", () -> arrived.contains(accept(1, 1, 7_000)));
         assertEquals(1, arrived.size());
-        assertEquals(1, node.counters().framesDropped());
-        assertEquals(1, node.counters().connectionsOpened());
+        assertEquals(1, NettyExtensions.of(node).counters().framesDropped());
+        assertEquals(1, NettyExtensions.of(node).counters().connectionsOpened());
         assertTrue(
                 lines(log).get(0).startsWith("n1: dropped a frame of "),
                 lines(log).get(0));
@@ -204,26 +212,26 @@ class NettySocketsTest {
                     builder().frameBytesMax(1 << 20).peerBudgetBytesMax(2 << 20).peer(N2, LOOPBACK, silent.port()),
                     frame -> {});
             until("connected", () -> node.isReachable(N2));
-            Frame bulk = accept(1, 1, 60_000);
+            MessageFrame bulk = accept(1, 1, 60_000);
             until("the bulk budget is full", () -> {
                 for (int i = 0; i < 100; i++) {
                     node.send(N2, bulk);
                 }
                 node.flush();
-                return node.counters().framesDropped() > 1_000;
+                return NettyExtensions.of(node).counters().framesDropped() > 1_000;
             });
             // Small frames that queue behind the values must not use the space reserved for heartbeats.
-            long withoutNotices = node.counters().framesDropped();
-            for (int i = 0; i < 10_000 && node.counters().framesDropped() == withoutNotices; i++) {
+            long withoutNotices = NettyExtensions.of(node).counters().framesDropped();
+            for (int i = 0; i < 10_000 && NettyExtensions.of(node).counters().framesDropped() == withoutNotices; i++) {
                 node.send(N2, notice(1, 1));
             }
-            long dropped = node.counters().framesDropped();
+            long dropped = NettyExtensions.of(node).counters().framesDropped();
             assertTrue(dropped > withoutNotices);
             for (int i = 1; i <= 100; i++) {
                 node.send(N2, heartbeat(1, 1, i));
             }
             node.flush();
-            assertEquals(dropped, node.counters().framesDropped());
+            assertEquals(dropped, NettyExtensions.of(node).counters().framesDropped());
         }
     }
 
@@ -246,7 +254,7 @@ class NettySocketsTest {
         overtakenByAHeartbeat(accept(1, 1, 60_000), 150);
     }
 
-    private void overtakenByAHeartbeat(Frame large, int millisMax) throws Exception {
+    private void overtakenByAHeartbeat(MessageFrame large, int millisMax) throws Exception {
         int count = 100;
         try (FakePeer slow = new FakePeer(hello -> welcome(2, 1, 1 << 20)).listening()) {
             NettyTransport node =
@@ -257,8 +265,8 @@ class NettySocketsTest {
                 node.flush();
             }
             until("the link is stalled", standsStill(node));
-            Frame notice = notice(1, 1);
-            Frame heartbeat = heartbeat(1, 1, 1);
+            MessageFrame notice = notice(1, 1);
+            MessageFrame heartbeat = heartbeat(1, 1, 1);
             if (large.message() instanceof Message.Accept) {
                 node.send(N2, notice);
             }
@@ -278,7 +286,7 @@ class NettySocketsTest {
             if (large.message() instanceof Message.Accept) {
                 assertEquals(encoded(notice).length, frameLength(in));
             }
-            assertEquals(0, node.counters().framesDropped());
+            assertEquals(0, NettyExtensions.of(node).counters().framesDropped());
         }
     }
 
@@ -286,7 +294,7 @@ class NettySocketsTest {
     private static BooleanSupplier standsStill(NettyTransport node) {
         long[] last = {-1, System.nanoTime()};
         return () -> {
-            long sent = node.counters().bytesSent();
+            long sent = NettyExtensions.of(node).counters().bytesSent();
             if (sent != last[0]) {
                 last[0] = sent;
                 last[1] = System.nanoTime();
@@ -339,9 +347,9 @@ class NettySocketsTest {
             a.start(introduction(1, 1), frame -> {});
             until("both directions", () -> a.isReachable(N2) && b.isReachable(N1));
             for (NettyTransport node : List.of(a, b)) {
-                assertEquals(1, node.counters().connectionsOpened());
-                assertEquals(1, node.counters().connectionsAccepted());
-                assertEquals(0, node.counters().hellosRefused());
+                assertEquals(1, NettyExtensions.of(node).counters().connectionsOpened());
+                assertEquals(1, NettyExtensions.of(node).counters().connectionsAccepted());
+                assertEquals(0, NettyExtensions.of(node).counters().hellosRefused());
             }
             a.close();
             b.close();
@@ -355,7 +363,10 @@ class NettySocketsTest {
         int second = Ports.free();
         Set<Long> heard = ConcurrentHashMap.newKeySet();
         NettyTransport node = start(
-                1, 1, builder().bind(LOOPBACK, first).peer(N2, LOOPBACK, second), frame -> heard.add(frame.boot()));
+                1,
+                1,
+                builder().bind(LOOPBACK, first).peer(N2, LOOPBACK, second),
+                frame -> heard.add(((MessageFrame) frame).boot()));
         for (int restart = 1; restart <= RESTARTS; restart++) {
             long boot = restart;
             NettyTransport peer =
@@ -372,8 +383,8 @@ class NettySocketsTest {
             peer.close();
         }
         until("the last connection is gone", () -> !node.isReachable(N2));
-        assertEquals(RESTARTS, node.counters().connectionsAccepted());
-        assertEquals(0, node.counters().hellosRefused());
+        assertEquals(RESTARTS, NettyExtensions.of(node).counters().connectionsAccepted());
+        assertEquals(0, NettyExtensions.of(node).counters().hellosRefused());
         node.close();
         until("no thread is left", () -> threadsOf("paxos-").isEmpty());
     }
@@ -389,9 +400,9 @@ class NettySocketsTest {
         }
         try (Socket whole = connect(node)) {
             whole.getOutputStream().write(hello);
-            until("welcomed", () -> node.counters().connectionsAccepted() == 1);
+            until("welcomed", () -> NettyExtensions.of(node).counters().connectionsAccepted() == 1);
         }
-        assertEquals(0, node.counters().strangersClosed());
+        assertEquals(0, NettyExtensions.of(node).counters().strangersClosed());
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.time.Duration;
@@ -78,7 +79,7 @@ class NettyTransportBuilderTest {
         NettyTransport listed =
                 NettyTransport.builder().peers("n1=a:1, n2 = [::1]:2").build();
         assertEquals(single.toString(), listed.toString());
-        assertEquals(Optional.of(Set.of(N1, N2)), listed.addressedNodes());
+        assertEquals(Optional.of(Set.of(N1, N2)), TransportExtensions.of(listed).addressedNodes());
     }
 
     @Test

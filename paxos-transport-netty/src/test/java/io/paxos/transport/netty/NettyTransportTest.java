@@ -4,6 +4,7 @@ package io.paxos.transport.netty;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import io.paxos.transport.TransportContract;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
 import io.paxos.transport.netty.internal.member.TransportLimits;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,7 +43,9 @@ class NettyTransportTest extends TransportContract {
 
             @Override
             public long framesDropped(Transport transport) {
-                return ((NettyTransport) transport).counters().framesDropped();
+                return NettyExtensions.of(((NettyTransport) transport))
+                        .counters()
+                        .framesDropped();
             }
 
             @Override

@@ -8,6 +8,7 @@ import static io.paxos.transport.netty.internal.member.Fixtures.introduction;
 import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.message.Frame;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Transport;
@@ -34,7 +35,8 @@ class PeerEndSocketTest implements Transport.Receiver {
     private final List<AutoCloseable> open = new ArrayList<>();
 
     @Override
-    public void receive(Frame frame) {
+    public void receive(Frame opaque) {
+        var frame = (MessageFrame) opaque;
         events.add(frame);
     }
 
@@ -86,7 +88,7 @@ class PeerEndSocketTest implements Transport.Receiver {
         NettyTransport first = start(1, firstPort, secondPort, this);
         NettyTransport second = start(2, firstPort, secondPort, frame -> {});
         awaitConnections(first, second);
-        Frame last = heartbeat(2, 3, 1);
+        MessageFrame last = heartbeat(2, 3, 1);
         second.send(N1, last);
         second.flush();
         until("the frame arrives", () -> events.contains(last));

@@ -10,7 +10,7 @@ import io.paxos.NodeBuilder;
 import io.paxos.Outcome;
 import io.paxos.PaxosNode;
 import io.paxos.internal.message.Message;
-import io.paxos.message.Frame;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.PaxosClient;
@@ -65,7 +65,7 @@ final class SizeLimitsTest {
         NettyTransportBuilder builder = NettyTransport.builder().peers(peers);
         Transport transport = (limits.frameBytes == 0 ? builder : builder.frameBytesMax(limits.frameBytes)).build();
         InvocationHandler lossy = (proxy, method, arguments) ->
-                method.getName().equals("send") && isLost.test(number, ((Frame) arguments[1]).message())
+                method.getName().equals("send") && isLost.test(number, ((MessageFrame) arguments[1]).message())
                         ? null
                         : method.invoke(transport, arguments);
         NodeBuilder node = PaxosNode.builder()

@@ -11,6 +11,7 @@ import io.paxos.PaxosNode;
 import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.model.Ballot;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.internal.tls.DevelopmentCa;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

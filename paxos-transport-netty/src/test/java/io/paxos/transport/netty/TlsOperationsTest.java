@@ -19,10 +19,14 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.build.Effort;
 import io.paxos.internal.model.Ballot;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.internal.member.ConnectionSecurity;
 import io.paxos.transport.netty.internal.member.ControlFrame;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
 import io.paxos.transport.netty.internal.tls.CertificateNames;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
+import io.paxos.transport.netty.internal.tls.DevelopmentCa;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -85,7 +89,7 @@ class TlsOperationsTest {
                             mode == TlsMode.OFF || cluster.transport(peer).tlsMode() == TlsMode.OFF;
                     assertEquals(
                             plain ? ConnectionSecurity.PLAIN : ConnectionSecurity.TLS,
-                            cluster.transport(id).security(peer));
+                            NettyExtensions.of(cluster.transport(id)).security(peer));
                 }
             }
         }
@@ -101,10 +105,10 @@ class TlsOperationsTest {
 
         TlsFiles live = cluster.files.get(N1);
         TlsFiles renewed = issue(cluster.ca, N1, 30);
-        Optional<Instant> before = cluster.transport(N1).certificateExpiry();
+        Optional<Instant> before = TransportExtensions.of(cluster.transport(N1)).certificateExpiry();
         link(live.certificate(), renewed.certificate());
         until("half a pair is reported", () -> lines(log).toString().contains("do not belong together"));
-        assertEquals(before, cluster.transport(N1).certificateExpiry());
+        assertEquals(before, TransportExtensions.of(cluster.transport(N1)).certificateExpiry());
         assertTrue(completesHandshake(N1, renewed));
         install(N1, renewed);
 
@@ -122,10 +126,12 @@ class TlsOperationsTest {
         cluster.awaitProgressWithoutLoss();
         assertEquals(promises, cluster.promises());
         for (NodeId id : TlsCluster.NODES) {
-            assertEquals(2, cluster.transport(id).counters().connectionsOpened());
+            assertEquals(2, NettyExtensions.of(cluster.transport(id)).counters().connectionsOpened());
         }
         for (NodeId id : TlsCluster.NODES) {
-            until(id + " has no problem", () -> cluster.transport(id).problems().isEmpty());
+            until(id + " has no problem", () -> TransportExtensions.of(cluster.transport(id))
+                    .problems()
+                    .isEmpty());
         }
         cluster.node(N3).close();
         cluster.start(N3, TlsMode.REQUIRED);
@@ -171,9 +177,9 @@ class TlsOperationsTest {
         link(cluster.files.get(id).privateKey(), pair.privateKey());
         Optional<Instant> expiry = Optional.of(
                 TlsCredentials.load(pair.asSource(), InstantSource.system()).expiry());
-        until(
-                id + " uses the new pair",
-                () -> cluster.transport(id).certificateExpiry().equals(expiry));
+        until(id + " uses the new pair", () -> TransportExtensions.of(cluster.transport(id))
+                .certificateExpiry()
+                .equals(expiry));
     }
 
     private void trust(Path cas, TlsFiles visitor, boolean admitted) throws IOException {

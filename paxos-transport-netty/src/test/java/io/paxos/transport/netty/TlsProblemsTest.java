@@ -16,8 +16,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.PaxosNode;
+import io.paxos.internal.transport.RestartHazard;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.NodeId;
-import io.paxos.transport.RestartHazard;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
 import io.paxos.transport.netty.internal.member.TlsFailures;
 import io.paxos.transport.netty.internal.member.TransportLimits;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
@@ -68,7 +70,8 @@ class TlsProblemsTest {
         trust(N1, oldCa, newCa);
         issue(N1, newCa, 50);
         awaitProblem(n1, "TLS with n2 " + IS_REFUSED);
-        assertEquals(Set.of(RestartHazard.TLS_REFUSED), n1.restartHazards());
+        assertEquals(
+                Set.of(RestartHazard.TLS_REFUSED), TransportExtensions.of(n1).restartHazards());
         trust(N2, oldCa, newCa);
         awaitNoProblem();
     }
@@ -120,7 +123,7 @@ class TlsProblemsTest {
         n2 = start(2, NettyTransport.builder().peers(peers).build());
         awaitProblem(n1, "TLS with n2 fails: ");
         awaitProblem(n2, "TLS is off on this node, but 127.0.0.1 connects with TLS");
-        assertTrue(n1.failsTlsWith(N2));
+        assertTrue(TransportExtensions.of(n1).failsTlsWith(N2));
     }
 
     @Test
@@ -148,14 +151,18 @@ class TlsProblemsTest {
     }
 
     private static void awaitProblem(NettyTransport transport, String start) {
-        until(start, () -> transport.problems().stream().anyMatch(problem -> problem.startsWith(start)));
+        until(start, () -> TransportExtensions.of(transport).problems().stream()
+                .anyMatch(problem -> problem.startsWith(start)));
     }
 
     private void awaitNoProblem() {
-        until("no problem", () -> n1.problems().isEmpty() && n2.problems().isEmpty());
-        assertEquals(Set.of(), n1.restartHazards());
-        assertEquals(1, n1.counters().connectionsOpened());
-        assertEquals(1, n2.counters().connectionsOpened());
+        until(
+                "no problem",
+                () -> TransportExtensions.of(n1).problems().isEmpty()
+                        && TransportExtensions.of(n2).problems().isEmpty());
+        assertEquals(Set.of(), TransportExtensions.of(n1).restartHazards());
+        assertEquals(1, NettyExtensions.of(n1).counters().connectionsOpened());
+        assertEquals(1, NettyExtensions.of(n2).counters().connectionsOpened());
     }
 
     private void issue(NodeId node, SampleCa ca, int days) throws IOException {

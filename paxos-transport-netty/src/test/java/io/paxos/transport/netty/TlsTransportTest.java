@@ -2,6 +2,7 @@
 package io.paxos.transport.netty;
 
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.internal.tls.DevelopmentCa;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

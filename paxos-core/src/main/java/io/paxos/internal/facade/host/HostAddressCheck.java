@@ -3,6 +3,7 @@ package io.paxos.internal.facade.host;
 
 import io.paxos.MemberStatus;
 import io.paxos.internal.host.placement.HostRecord;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 
@@ -12,10 +13,10 @@ public record HostAddressCheck(HostRuntime<?> runtime) {
     public String checked(NodeId host, String address) {
         Transport transport = runtime.configuration.transport();
         if (!address.isEmpty()) {
-            transport.checkAddress(address);
+            TransportExtensions.of(transport).checkAddress(address);
             requireUnused(host, address);
         } else if (!runtime.placement().hosts().containsKey(host)
-                && transport
+                && TransportExtensions.of(transport)
                         .addressedNodes()
                         .filter(known -> !known.contains(host))
                         .isPresent()) {

@@ -9,6 +9,7 @@ import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.facade.routed.HostRelay;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.runtime.request.WildcardHosts;
+import io.paxos.internal.transport.TransportExtensions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -77,11 +78,10 @@ public record HostClientGateway(RunningHost<?> host) implements GroupGateways {
 
     @Override
     public void advertiseClientAddress(String address) {
-        String member = host.runtime
+        String member = TransportExtensions.of(host.runtime
                 .placementNode()
                 .configuration()
-                .transport()
-                .advertisedAddress()
+                .transport()).advertisedAddress()
                 .orElse("");
         String resolved =
                 WildcardHosts.resolve(new NodeAddress(member, address)).client();

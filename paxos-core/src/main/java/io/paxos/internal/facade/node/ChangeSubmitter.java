@@ -11,6 +11,7 @@ import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.node.driver.member.MembershipEdits.Edit;
 import io.paxos.internal.node.driver.member.MembershipEdits.EditKind;
 import io.paxos.internal.node.runtime.NodeRuntime;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.transport.Transport;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +61,7 @@ record ChangeSubmitter(NodeRuntime runtime, Transport transport) {
         change.addresses().forEach((node, address) -> {
             NodeAddress.requireValid(address);
             if (!address.isEmpty()) {
-                transport.checkAddress(address);
+                TransportExtensions.of(transport).checkAddress(address);
             }
             if (change.edits().stream().noneMatch(edit -> edit.node().equals(node))) {
                 throw new IllegalArgumentException("the change has an address for " + node + ", but does not edit it");

@@ -19,6 +19,7 @@ import io.paxos.internal.node.driver.state.SnapshotStatus;
 import io.paxos.internal.node.driver.state.StateDifference;
 import io.paxos.internal.protocol.PlanMismatch;
 import io.paxos.internal.protocol.StartMode;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,8 @@ public final class HealthReasons {
         if (!mode.mayJoin() || membership == null) {
             reasons.addAll(ProblemCode.CONFIGURATION.problems(checks.mistakes(membership)));
         }
-        reasons.addAll(ProblemCode.TRANSPORT.problems(configuration.transport().problems()));
+        reasons.addAll(ProblemCode.TRANSPORT.problems(
+                TransportExtensions.of(configuration.transport()).problems()));
         reasons.addAll(ofRelease(status, configuration.stateMachine()));
         return reasons;
     }

@@ -7,6 +7,7 @@ import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.protocol.PlanMismatch;
 import io.paxos.internal.protocol.StartMode;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
@@ -46,7 +47,8 @@ public record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) 
     }
 
     private List<NodeId> nodesWithoutAddress(FoundingPlan effectivePlan) {
-        Optional<Set<NodeId>> nodesWithAddress = transport.addressedNodes();
+        Optional<Set<NodeId>> nodesWithAddress =
+                TransportExtensions.of(transport).addressedNodes();
         if (nodesWithAddress.isEmpty()) {
             return List.of();
         }
@@ -69,7 +71,7 @@ public record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) 
         List<NodeId> failingTls = new ArrayList<>();
         for (MemberId voter : membership.voters()) {
             if (!voter.node().equals(self) && !transport.isReachable(voter.node())) {
-                (transport.failsTlsWith(voter.node()) ? failingTls : silent).add(voter.node());
+                (TransportExtensions.of(transport).failsTlsWith(voter.node()) ? failingTls : silent).add(voter.node());
             }
         }
         List<String> sentences = new ArrayList<>();

@@ -20,12 +20,13 @@ import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.runtime.request.ClientSessions;
 import io.paxos.internal.session.SessionCensus;
 import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.transport.RestartHazard;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.transport.RestartHazard;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -325,7 +326,8 @@ public final class NodeClientGateway implements SessionGateway {
     /** Returns the first expiry among the certificates of the transport and of all registered endpoints. */
     Optional<Instant> firstCertificateExpiry() {
         return Stream.concat(
-                        Stream.of(configuration.transport().certificateExpiry()),
+                        Stream.of(TransportExtensions.of(configuration.transport())
+                                .certificateExpiry()),
                         endpoints.stream().map(EndpointStatus::certificateExpiry))
                 .flatMap(Optional::stream)
                 .min(Instant::compareTo);

@@ -21,6 +21,7 @@ import io.paxos.internal.node.driver.read.LogStatus;
 import io.paxos.internal.node.figures.FigureValues;
 import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.internal.node.runtime.WallClock;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +78,9 @@ public final class NodeMetricSet {
         Subjects subjects = new Subjects(
                 membership().members().stream().map(MemberStatus::node).toList(),
                 log().holds().keySet(),
-                List.copyOf(node.configuration().transport().counterValues().keySet()));
+                List.copyOf(TransportExtensions.of(node.configuration().transport())
+                        .counterValues()
+                        .keySet()));
         Listing current = listing;
         if (current == null || !current.subjects.equals(subjects)) {
             List<ScopedMetric> metrics = build(subjects);
@@ -329,7 +332,9 @@ public final class NodeMetricSet {
             metrics.add(counter(
                     "paxos.transport." + name,
                     "Transport between members: " + name.replace('.', ' '),
-                    () -> node.configuration().transport().counterValues().getOrDefault(name, 0L)));
+                    () -> TransportExtensions.of(node.configuration().transport())
+                            .counterValues()
+                            .getOrDefault(name, 0L)));
         }
         return metrics;
     }

@@ -29,10 +29,11 @@ import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.internal.node.runtime.WallClock;
 import io.paxos.internal.node.runtime.report.CommandMeter;
 import io.paxos.internal.node.runtime.report.ProtocolMeter;
+import io.paxos.internal.transport.RestartHazard;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
-import io.paxos.transport.RestartHazard;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -339,14 +340,14 @@ public final class RunningNode implements RunningServer {
     @Override
     public Set<RestartHazard> restartHazards() {
         Set<RestartHazard> hazards = EnumSet.noneOf(RestartHazard.class);
-        hazards.addAll(configuration.transport().restartHazards());
+        hazards.addAll(TransportExtensions.of(configuration.transport()).restartHazards());
         gateway.endpointHazards().forEach(hazards::add);
         return Collections.unmodifiableSet(hazards);
     }
 
     /** Returns the counters of the transport by name. */
     public Map<String, Long> transportCounters() {
-        return configuration.transport().counterValues();
+        return TransportExtensions.of(configuration.transport()).counterValues();
     }
 
     /**

@@ -2,7 +2,7 @@
 package io.paxos.internal.host.link;
 
 import io.paxos.internal.message.Message;
-import io.paxos.message.Frame;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.model.FoundingId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +18,8 @@ final class FrameRouter<T> {
     private final GroupTable<Route<T>> routes = new GroupTable<>();
 
     /** Returns the frame as a replica of the group sends it between hosts. Group 0 returns it to a node's form. */
-    static Frame inGroup(int group, Frame frame) {
-        return new Frame(frame.founding(), group, frame.sender(), frame.boot(), frame.message());
+    static MessageFrame inGroup(int group, MessageFrame frame) {
+        return new MessageFrame(frame.founding(), group, frame.sender(), frame.boot(), frame.message());
     }
 
     /** Adds a group above 0. One thread at a time may add and remove. */
@@ -45,7 +45,7 @@ final class FrameRouter<T> {
      * receives. So only frames of the expected founding pass, besides the first request of a new replica.
      */
     @Nullable
-    T receiverOf(Frame frame) {
+    T receiverOf(MessageFrame frame) {
         Route<T> route = routes.get(frame.group());
         if (route == null) {
             return null;

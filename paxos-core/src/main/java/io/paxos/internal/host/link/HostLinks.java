@@ -3,6 +3,7 @@ package io.paxos.internal.host.link;
 
 import io.paxos.internal.base.jvm.Pass;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -101,7 +102,7 @@ public final class HostLinks implements Transport.Receiver {
 
     // ---- sending ----
 
-    void send(NodeId to, Frame frame) {
+    void send(NodeId to, MessageFrame frame) {
         senders.lockTransport();
         try {
             transport.send(to, frame);
@@ -120,7 +121,7 @@ public final class HostLinks implements Transport.Receiver {
     public void sendAsHost(NodeId to, Message message) {
         Introduction self = introduction;
         if (self != null) {
-            send(to, new Frame(FoundingId.NONE, 0, self.self(), self.boot(), message));
+            send(to, new MessageFrame(FoundingId.NONE, 0, self.self(), self.boot(), message));
         }
     }
 
@@ -144,7 +145,8 @@ public final class HostLinks implements Transport.Receiver {
     // ---- receiving ----
 
     @Override
-    public void receive(Frame frame) {
+    public void receive(Frame opaque) {
+        var frame = (MessageFrame) opaque;
         if (frame.message() instanceof Message.Beat beat && beats != null) {
             beats.receive(frame.sender().node(), frame.boot(), beat);
             return;
@@ -161,7 +163,8 @@ public final class HostLinks implements Transport.Receiver {
 
     /** Queues all frames first. Each core then runs once, and their answers leave together. */
     @Override
-    public void receive(List<Frame> frames) {
+    public void receive(List<Frame> opaque) {
+        List<MessageFrame> frames = MessageFrame.listOf(opaque);
         Pass pass = senders.passOfCurrentThread();
         pass.beginLending();
         try {
@@ -173,7 +176,7 @@ public final class HostLinks implements Transport.Receiver {
         }
     }
 
-    private Transport.@Nullable Receiver receiverOf(Frame frame) {
+    private Transport.@Nullable Receiver receiverOf(MessageFrame frame) {
         if (frame.group() == 0) {
             return placementReceiver;
         }

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.link;
 
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.MemberAddress;
+import io.paxos.internal.transport.RestartHazard;
 import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
-import io.paxos.transport.RestartHazard;
 import io.paxos.transport.Transport;
 import java.io.IOException;
 import java.time.Instant;
@@ -30,7 +31,7 @@ final class PlacementTransport extends SharedTransport {
 
     @Override
     public void send(NodeId to, Frame frame) {
-        links.send(to, frame);
+        links.send(to, (MessageFrame) frame);
     }
 
     @Override
@@ -40,7 +41,7 @@ final class PlacementTransport extends SharedTransport {
 
     @Override
     public Optional<Set<NodeId>> addressedNodes() {
-        return shared.addressedNodes();
+        return sharedExtensions.addressedNodes();
     }
 
     @Override
@@ -50,49 +51,49 @@ final class PlacementTransport extends SharedTransport {
 
     @Override
     public Optional<MemberAddress> connectionTo(NodeId peer) {
-        return shared.connectionTo(peer);
+        return sharedExtensions.connectionTo(peer);
     }
 
     @Override
     public void addressHints(Map<NodeId, String> addresses) {
-        shared.addressHints(addresses);
+        sharedExtensions.addressHints(addresses);
     }
 
     @Override
     public void joining() {
-        shared.joining();
+        sharedExtensions.joining();
     }
 
     @Override
     public Optional<String> advertisedAddress() {
-        return shared.advertisedAddress();
+        return sharedExtensions.advertisedAddress();
     }
 
     @Override
     public void checkAddress(String address) {
-        shared.checkAddress(address);
+        sharedExtensions.checkAddress(address);
     }
 
     @Override
     public Map<String, Long> counterValues() {
-        Map<String, Long> counters = new TreeMap<>(shared.counterValues());
+        Map<String, Long> counters = new TreeMap<>(sharedExtensions.counterValues());
         counters.put("frames.unrouted", links.unroutedFrames());
         return counters;
     }
 
     @Override
     public Optional<Instant> certificateExpiry() {
-        return shared.certificateExpiry();
+        return sharedExtensions.certificateExpiry();
     }
 
     @Override
     public List<String> problems() {
-        return shared.problems();
+        return sharedExtensions.problems();
     }
 
     @Override
     public Set<RestartHazard> restartHazards() {
-        return shared.restartHazards();
+        return sharedExtensions.restartHazards();
     }
 
     @Override

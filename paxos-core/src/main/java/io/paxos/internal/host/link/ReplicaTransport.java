@@ -2,6 +2,7 @@
 package io.paxos.internal.host.link;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -59,7 +60,8 @@ final class ReplicaTransport extends SharedTransport {
     }
 
     @Override
-    public void send(NodeId to, Frame frame) {
+    public void send(NodeId to, Frame opaque) {
+        var frame = (MessageFrame) opaque;
         // Only group 0 manages addresses. A request for them would keep the other replicas awake.
         if (!isClosed && !(frame.message() instanceof Message.Addresses)) {
             links.send(to, FrameRouter.inGroup(group, frame));

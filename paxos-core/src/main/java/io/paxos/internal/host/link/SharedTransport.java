@@ -3,6 +3,7 @@ package io.paxos.internal.host.link;
 
 import io.paxos.internal.base.PieceLender;
 import io.paxos.internal.model.PieceMemory;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.time.Duration;
@@ -10,13 +11,21 @@ import java.util.Map;
 import java.util.function.IntFunction;
 
 /** One group's view of the host's transport. */
-abstract sealed class SharedTransport implements Transport, PieceLender permits PlacementTransport, ReplicaTransport {
+abstract sealed class SharedTransport implements Transport, TransportExtensions, PieceLender
+        permits PlacementTransport, ReplicaTransport {
     final Transport shared;
+    final TransportExtensions sharedExtensions;
     final HostLinks links;
 
     SharedTransport(Transport shared, HostLinks links) {
         this.shared = shared;
+        this.sharedExtensions = TransportExtensions.of(shared);
         this.links = links;
+    }
+
+    @Override
+    public final Extensions extensions() {
+        return this;
     }
 
     @Override
@@ -56,16 +65,16 @@ abstract sealed class SharedTransport implements Transport, PieceLender permits 
 
     @Override
     public final boolean requiresTls() {
-        return shared.requiresTls();
+        return sharedExtensions.requiresTls();
     }
 
     @Override
     public final boolean failsTlsWith(NodeId peer) {
-        return shared.failsTlsWith(peer);
+        return sharedExtensions.failsTlsWith(peer);
     }
 
     @Override
     public final IntFunction<PieceMemory> lendPieces() {
-        return PieceLender.lendFrom(shared);
+        return TransportExtensions.lenderOf(shared).map(PieceLender::lendPieces).orElse(length -> null);
     }
 }

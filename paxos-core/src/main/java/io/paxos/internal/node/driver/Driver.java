@@ -2,6 +2,7 @@
 package io.paxos.internal.node.driver;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.Founding;
@@ -55,7 +56,6 @@ import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Frame;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
@@ -504,7 +504,7 @@ public final class Driver {
     }
 
     /** Processes a received frame. */
-    public void receive(Frame frame) {
+    public void receive(MessageFrame frame) {
         brief.onMessage(frame.message());
         messages.receive(frame);
     }
@@ -530,7 +530,7 @@ public final class Driver {
     public void onForced(long writeSequence) {
         brief.onSlotInput();
         core.onForced(writeSequence);
-        Frame page = filter.takeDeferredPage();
+        MessageFrame page = filter.takeDeferredPage();
         if (page != null) {
             receive(page);
         }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.HoldName;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.node.driver.state.StateDifference;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Peer;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import java.util.Set;
 public interface DriverPorts {
 
     /** Sends the frame, without a delivery guarantee. */
-    void send(NodeId to, Frame frame);
+    void send(NodeId to, MessageFrame frame);
 
     /** The highest frame version that can be sent to the node. */
     int frameVersion(NodeId node);

@@ -2,10 +2,10 @@
 package io.paxos.internal.node.driver;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Founding;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
-import io.paxos.message.Frame;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.Collections;
@@ -38,7 +38,7 @@ public final class FrameFilter {
     private final TreeMap<MemberId, Long> highestBoots = new TreeMap<>();
 
     private boolean changesEnabled;
-    private @Nullable Frame deferredPage;
+    private @Nullable MessageFrame deferredPage;
 
     FrameFilter(NodeId self) {
         this.self = self;
@@ -54,7 +54,7 @@ public final class FrameFilter {
      * @param journalBehind whether the write backlog is too large for more values
      * @param journalFull whether the journal lacks space for promises, votes and values
      */
-    boolean admits(Frame frame, @Nullable Founding founding, boolean journalBehind, boolean journalFull) {
+    boolean admits(MessageFrame frame, @Nullable Founding founding, boolean journalBehind, boolean journalFull) {
         DropReason reason = reasonToDrop(frame, founding, journalBehind, journalFull);
         if (reason == null) {
             return true;
@@ -71,8 +71,8 @@ public final class FrameFilter {
 
     /** Removes and returns the deferred catch-up page, or null. The page must pass {@link #admits} again. */
     @Nullable
-    Frame takeDeferredPage() {
-        Frame page = deferredPage;
+    MessageFrame takeDeferredPage() {
+        MessageFrame page = deferredPage;
         deferredPage = null;
         return page;
     }
@@ -84,7 +84,7 @@ public final class FrameFilter {
      * <p>Suppose A founds a cluster alone, adds B and C, and then loses its directory. A restarts with its original
      * configuration, which lists only A. It founds a second cluster, and would serve clients from an empty state.
      */
-    boolean revealsSecondFounding(Frame frame, @Nullable Founding founding) {
+    boolean revealsSecondFounding(MessageFrame frame, @Nullable Founding founding) {
         return founding != null
                 && !changesEnabled
                 && frame.group() == 0
@@ -128,7 +128,7 @@ public final class FrameFilter {
     }
 
     private @Nullable DropReason reasonToDrop(
-            Frame frame, @Nullable Founding founding, boolean journalBehind, boolean journalFull) {
+            MessageFrame frame, @Nullable Founding founding, boolean journalBehind, boolean journalFull) {
         if (frame.group() != 0) {
             return DropReason.OTHER_GROUP;
         }
@@ -166,7 +166,7 @@ public final class FrameFilter {
     }
 
     /** A node that belongs to another cluster must never be admitted, so one side must lack a founding. */
-    private static boolean isDeclarationOfNewNode(Frame frame, @Nullable Founding founding) {
+    private static boolean isDeclarationOfNewNode(MessageFrame frame, @Nullable Founding founding) {
         return frame.message() instanceof Message.Declaration
                 && (founding == null || frame.founding().isNone());
     }

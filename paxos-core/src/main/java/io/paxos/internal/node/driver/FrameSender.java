@@ -3,10 +3,10 @@ package io.paxos.internal.node.driver;
 
 import io.paxos.internal.message.Message;
 import io.paxos.internal.message.Message.DurableProgress;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.driver.state.SnapshotStatus;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -41,7 +41,7 @@ public final class FrameSender {
     public void send(NodeId to, Message message) {
         Founding durable = founding;
         FoundingId id = durable == null ? FoundingId.NONE : durable.id();
-        ports.send(to, new Frame(id, 0, self, boot, withSnapshotProgress(message)));
+        ports.send(to, new MessageFrame(id, 0, self, boot, withSnapshotProgress(message)));
     }
 
     /** Sets the source of the snapshot progress, which the core cannot put into a {@link DurableProgress} itself. */

@@ -6,6 +6,7 @@ import io.paxos.internal.message.Message.Heartbeat;
 import io.paxos.internal.message.Message.SnapshotPiece;
 import io.paxos.internal.message.Message.SnapshotRequest;
 import io.paxos.internal.message.Message.StateHashes;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.node.driver.command.CommandFeeder;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.driver.member.MemberDuties;
@@ -14,7 +15,6 @@ import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.node.driver.state.StateComparison;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Frame;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 
@@ -65,7 +65,7 @@ final class MessageRouter {
         this.backlogs = new BacklogMonitor(clock, outbox, ports, timing, this::onBacklog, this::onCongestion);
     }
 
-    void receive(Frame frame) {
+    void receive(MessageFrame frame) {
         if (disk.isBlocked()) { // replies would pile up behind the write that waits for space
             filter.countDropped(DropReason.JOURNAL_FULL, 1);
             return;

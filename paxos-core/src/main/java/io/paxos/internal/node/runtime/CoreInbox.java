@@ -5,6 +5,7 @@ import io.paxos.internal.base.HeldPieces;
 import io.paxos.internal.base.jvm.Pass;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.PieceMemory;
 import io.paxos.internal.node.work.DriverInput;
 import io.paxos.internal.node.work.NodeEnvironment;
@@ -70,7 +71,8 @@ public final class CoreInbox implements Transport.Receiver, ReportInbox {
      * catch-up message of maximum size can exceed the limit by its headers, and would otherwise never arrive.
      */
     @Override
-    public void receive(Frame frame) {
+    public void receive(Frame opaque) {
+        var frame = (MessageFrame) opaque;
         DriverInput input = admit(frame);
         if (input != null) {
             queue.put(input);
@@ -79,7 +81,8 @@ public final class CoreInbox implements Transport.Receiver, ReportInbox {
 
     /** Queues frames that arrived together, and runs the core if it is idle. */
     @Override
-    public void receive(List<Frame> frames) {
+    public void receive(List<Frame> opaque) {
+        List<MessageFrame> frames = MessageFrame.listOf(opaque);
         for (int i = 0; i < frames.size(); i++) {
             DriverInput input = admit(frames.get(i));
             if (input != null) {
@@ -89,7 +92,7 @@ public final class CoreInbox implements Transport.Receiver, ReportInbox {
         runCore(transportMayWait);
     }
 
-    private @Nullable DriverInput admit(Frame frame) {
+    private @Nullable DriverInput admit(MessageFrame frame) {
         try {
             if (stop.isRequested()) {
                 return null;

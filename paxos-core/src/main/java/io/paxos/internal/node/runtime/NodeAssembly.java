@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
-import io.paxos.internal.base.PieceLender;
 import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.model.DurableState;
@@ -37,6 +36,7 @@ import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeLoad;
 import io.paxos.internal.node.work.NodeSeeds;
 import io.paxos.internal.node.work.VolumeShare;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.transport.Introduction;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -107,7 +107,7 @@ final class NodeAssembly {
         this.inbox = new CoreInbox(
                 environment,
                 settings.inboxBytesMax(),
-                components.transport().lendsThreads(),
+                TransportExtensions.of(components.transport()).lendsThreads(),
                 stop,
                 instruments.protocol()::onMessage);
         this.submissions = new OpenSubmissions(callbacks, instruments.commands(), inbox::runCore);
@@ -159,10 +159,10 @@ final class NodeAssembly {
         instruments.stalls().excuseSleepOf(environment.ticks());
         environment.limits().join(load);
         shutdown.runAtEnd(environment.limits()::leave);
-        if (components.transport() instanceof PieceLender lender) {
+        TransportExtensions.lenderOf(components.transport()).ifPresent(lender -> {
             workers.tasks().snapshots().borrowFrom(lender);
             shutdown.runAtEnd(inbox::releasePieces);
-        }
+        });
     }
 
     /** Gives {@code isLeader}, {@code leaderChanged} and the leader's tasks one view of a failed state machine. */
@@ -260,12 +260,11 @@ final class NodeAssembly {
     void startThreads() throws IOException {
         threads.get(ThreadRole.STOP).start();
         if (settings.startMode().mayJoin()) {
-            components.transport().joining();
+            TransportExtensions.of(components.transport()).joining();
         }
         components.transport().start(new Introduction(settings.cluster(), recovered.self(), recovered.boot()), inbox);
-        components
-                .transport()
-                .advertisedAddress()
+        TransportExtensions.of(components
+                .transport()).advertisedAddress()
                 .ifPresent(address -> clients.advertise(new NodeAddress(address, "")));
         threads.get(ThreadRole.JOURNAL).start();
         threads.get(ThreadRole.APPLY).start();

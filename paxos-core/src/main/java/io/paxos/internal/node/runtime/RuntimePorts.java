@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.HoldName;
 import io.paxos.internal.model.Proposal;
@@ -14,7 +15,6 @@ import io.paxos.internal.node.runtime.report.EventReporter;
 import io.paxos.internal.node.runtime.report.NodeInstruments;
 import io.paxos.internal.node.runtime.request.ClientSessions;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
@@ -74,7 +74,7 @@ final class RuntimePorts implements DriverPorts {
     }
 
     @Override
-    public void send(NodeId to, Frame frame) {
+    public void send(NodeId to, MessageFrame frame) {
         // A stopping node sends nothing, not even frames that it has already prepared.
         if (!stop.isRequested()) {
             instruments.protocol().onMessage(frame.message());

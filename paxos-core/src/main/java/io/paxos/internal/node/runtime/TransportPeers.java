@@ -6,10 +6,11 @@ import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.journal.Journal;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.node.driver.PeerPorts;
-import io.paxos.message.Frame;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
@@ -72,25 +73,25 @@ final class TransportPeers implements PeerPorts {
     public Set<NodeId> configuredNodes() {
         Set<NodeId> nodes = new TreeSet<>(plan.voters());
         nodes.addAll(plan.learners());
-        transport.addressedNodes().ifPresent(nodes::addAll);
+        TransportExtensions.of(transport).addressedNodes().ifPresent(nodes::addAll);
         return nodes;
     }
 
     @Override
     public Optional<MemberAddress> connectionTo(NodeId peer) {
-        return transport.connectionTo(peer);
+        return TransportExtensions.of(transport).connectionTo(peer);
     }
 
     @Override
     public void setAddressHints(Map<NodeId, String> addresses) {
-        transport.addressHints(addresses);
+        TransportExtensions.of(transport).addressHints(addresses);
     }
 
     @Override
     public List<MemberAddress> storedAddresses() {
         try {
             ByteBuffer content = journal.readAddresses();
-            Frame frame = content.hasRemaining() ? FrameFormat.decode(content) : null;
+            MessageFrame frame = content.hasRemaining() ? FrameFormat.decode(content) : null;
             if (frame != null && frame.sender().equals(self) && frame.message() instanceof Message.Addresses stored) {
                 return stored.known();
             }
@@ -112,7 +113,7 @@ final class TransportPeers implements PeerPorts {
         if (addresses == null) {
             return;
         }
-        Frame frame = new Frame(FoundingId.NONE, 0, self, boot, new Message.Addresses(addresses, false));
+        MessageFrame frame = new MessageFrame(FoundingId.NONE, 0, self, boot, new Message.Addresses(addresses, false));
         ByteBuffer content = ByteBuffer.allocate(FrameFormat.encodedLength(frame));
         FrameFormat.encode(frame, content);
         try {

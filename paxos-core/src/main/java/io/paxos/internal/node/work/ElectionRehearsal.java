@@ -2,6 +2,7 @@
 package io.paxos.internal.node.work;
 
 import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.FoundingPlan;
@@ -14,7 +15,6 @@ import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -38,7 +38,7 @@ public final class ElectionRehearsal {
     private static final Timing TIMING = Timing.DEFAULT;
     private static final int TICKS_MAX = 500;
 
-    private record Delivery(NodeId to, Frame frame) {}
+    private record Delivery(NodeId to, MessageFrame frame) {}
 
     private final Map<NodeId, Replica> replicas = new TreeMap<>();
     private final ArrayDeque<Delivery> deliveries = new ArrayDeque<>();
@@ -123,7 +123,7 @@ public final class ElectionRehearsal {
 
     private void send(NodeId from, List<Effects.Envelope> envelopes) {
         for (Effects.Envelope envelope : envelopes) {
-            var frame = new Frame(FoundingId.NONE, 0, memberOf(from), 1, envelope.message());
+            var frame = new MessageFrame(FoundingId.NONE, 0, memberOf(from), 1, envelope.message());
             ByteBuffer bytes = ByteBuffer.allocate(FrameFormat.encodedLength(frame));
             FrameFormat.encode(frame, bytes);
             deliveries.add(new Delivery(envelope.to(), FrameFormat.decode(bytes.clear())));

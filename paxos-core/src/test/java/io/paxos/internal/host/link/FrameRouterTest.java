@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.paxos.internal.message.Message;
-import io.paxos.message.Frame;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -19,8 +19,8 @@ class FrameRouterTest {
 
     private final FrameRouter<String> router = new FrameRouter<>();
 
-    private static Frame frame(int group, FoundingId founding, Message message) {
-        return new Frame(founding, group, new MemberId(new NodeId(2), new Incarnation(5)), 1, message);
+    private static MessageFrame frame(int group, FoundingId founding, Message message) {
+        return new MessageFrame(founding, group, new MemberId(new NodeId(2), new Incarnation(5)), 1, message);
     }
 
     @Test

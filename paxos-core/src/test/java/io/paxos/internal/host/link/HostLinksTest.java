@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.paxos.internal.base.jvm.Pass;
 import io.paxos.internal.host.HostParts;
 import io.paxos.internal.message.Message;
-import io.paxos.message.Frame;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -26,21 +26,22 @@ class HostLinksTest {
 
     private final HostLinks links = new HostParts().links;
 
-    private static Frame frame(int group, FoundingId founding, long number) {
-        return new Frame(founding, group, SENDER, 1, new Message.ProgressRequest(number));
+    private static MessageFrame frame(int group, FoundingId founding, long number) {
+        return new MessageFrame(founding, group, SENDER, 1, new Message.ProgressRequest(number));
     }
 
-    private List<Frame> start(Transport replica) throws IOException {
-        List<Frame> received = new ArrayList<>();
-        replica.start(new Introduction(new ClusterId("test"), SENDER, 1), received::add);
+    private List<MessageFrame> start(Transport replica) throws IOException {
+        List<MessageFrame> received = new ArrayList<>();
+        replica.start(
+                new Introduction(new ClusterId("test"), SENDER, 1), arriving -> received.add((MessageFrame) arriving));
         return received;
     }
 
     @Test
     void eachFrameOfABatchIsRoutedByItsOwnGroupAndFounding() throws IOException {
-        List<Frame> first = start(links.replicaTransport(1, OWN));
+        List<MessageFrame> first = start(links.replicaTransport(1, OWN));
         Transport closing = links.replicaTransport(2, OWN);
-        List<Frame> second = start(closing);
+        List<MessageFrame> second = start(closing);
 
         links.receive(List.of(
                 frame(1, OWN, 1),

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.internal.node.failure.FailurePolicy;
-import io.paxos.message.Frame;
 import io.paxos.model.Position;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -222,7 +222,8 @@ class BrokenStateMachinesTest {
         var slots = new SlotRange(
                 witness.driver.snapshots().floor() + 1, skipping.node(2).apply.applied());
         var founding = witness.log.recover(witness.self, 2).founding().id();
-        witness.inbox.add(new Frame(founding, 0, skipping.node(2).self, 1, new Message.CatchUpRequest(1, slots, 0)));
+        witness.inbox.add(
+                new MessageFrame(founding, 0, skipping.node(2).self, 1, new Message.CatchUpRequest(1, slots, 0)));
         skipping.lost = sent -> {
             Message message = sent.frame().message();
             if (sent.frame().sender().equals(witness.self)

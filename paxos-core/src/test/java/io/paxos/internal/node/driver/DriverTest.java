@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.message.MessageTable;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Proposal;
@@ -25,7 +26,6 @@ import io.paxos.internal.node.work.SnapshotTask;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.session.SessionResult;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -55,7 +55,7 @@ class DriverTest {
         TurnedNode voter = cluster.followers().get(0);
         TurnedNode candidate = cluster.followers().get(1);
         long round = voter.driver.status().replica().promised().round() + 5;
-        Frame prepare = frameFrom(candidate, new Message.Prepare(new Ballot(round, candidate.self), 99, 1));
+        MessageFrame prepare = frameFrom(candidate, new Message.Prepare(new Ballot(round, candidate.self), 99, 1));
         voter.diskStuck = true;
         voter.takeSent();
 
@@ -194,7 +194,7 @@ class DriverTest {
         TurnedNode follower = cluster.followers().get(0);
         List<CommandOutcome> outcome = follower.submit("once", 5_000);
         follower.turn(cluster.nowMillis);
-        Frame forward = follower.sent.stream()
+        MessageFrame forward = follower.sent.stream()
                 .map(TurnedNode.Sent::frame)
                 .filter(frame -> frame.message() instanceof Message.Forward)
                 .findFirst()
@@ -405,12 +405,12 @@ class DriverTest {
         TurnedNode peer = cluster.node(2);
         FoundingId founding = node.driver.status().replica().founding();
         Message message = new Message.Canvass(5, 0);
-        node.driver.receive(new Frame(FoundingId.NONE, 0, peer.self, 1, message));
-        node.driver.receive(new Frame(new FoundingId(8, 8), 0, peer.self, 1, message));
-        node.driver.receive(new Frame(founding, 3, peer.self, 1, message));
-        node.driver.receive(new Frame(founding, 0, node.self, 1, message));
-        node.driver.receive(new Frame(founding, 0, peer.self, 9, message));
-        node.driver.receive(new Frame(founding, 0, peer.self, 8, message));
+        node.driver.receive(new MessageFrame(FoundingId.NONE, 0, peer.self, 1, message));
+        node.driver.receive(new MessageFrame(new FoundingId(8, 8), 0, peer.self, 1, message));
+        node.driver.receive(new MessageFrame(founding, 3, peer.self, 1, message));
+        node.driver.receive(new MessageFrame(founding, 0, node.self, 1, message));
+        node.driver.receive(new MessageFrame(founding, 0, peer.self, 9, message));
+        node.driver.receive(new MessageFrame(founding, 0, peer.self, 8, message));
         Map<DropReason, Long> dropped = node.driver.status().dropped();
         assertEquals(2, dropped.get(DropReason.OTHER_FOUNDING));
         assertEquals(1, dropped.get(DropReason.OTHER_GROUP));
@@ -433,16 +433,18 @@ class DriverTest {
                 new Message.HeartbeatAck(ballot, 1, ballot, ballot, 0, true),
                 new Message.Prepare(new Ballot(99, wiped), 5, 1),
                 new Message.Canvass(5, 0))) {
-            leader.driver.receive(new Frame(founding, 0, wiped, 1, vote));
+            leader.driver.receive(new MessageFrame(founding, 0, wiped, 1, vote));
         }
         assertEquals(ballot, leader.driver.status().replica().promised());
         assertEquals(writes, leader.unforcedWrites());
         assertTrue(leader.driver.isLeading());
 
         leader.takeSent();
-        leader.driver.receive(new Frame(FoundingId.NONE, 0, wiped, 1, new Message.FollowRequest(FoundingId.NONE)));
-        leader.driver.receive(new Frame(founding, 0, wiped, 1, new Message.CatchUpRequest(5, slots, 0)));
-        leader.driver.receive(new Frame(founding, 0, wiped, 1, new Message.SnapshotRequest(6, SnapshotId.NONE, 0, 64)));
+        leader.driver.receive(
+                new MessageFrame(FoundingId.NONE, 0, wiped, 1, new Message.FollowRequest(FoundingId.NONE)));
+        leader.driver.receive(new MessageFrame(founding, 0, wiped, 1, new Message.CatchUpRequest(5, slots, 0)));
+        leader.driver.receive(
+                new MessageFrame(founding, 0, wiped, 1, new Message.SnapshotRequest(6, SnapshotId.NONE, 0, 64)));
         assertEquals(List.of("FollowAnswer>" + wiped.node()), leader.takeSent());
         assertEquals(1, leader.reads());
         assertEquals(64, onlyReadOfTheNewestSnapshot(leader).length());
@@ -463,7 +465,8 @@ class DriverTest {
         FoundingId founding = leader.driver.status().replica().founding();
         MemberId asker = cluster.followers().get(0).self;
         SnapshotId ten = new SnapshotId(10, 100, 7);
-        leader.driver.receive(new Frame(founding, 0, asker, 1, new Message.SnapshotRequest(6, SnapshotId.NONE, 0, 64)));
+        leader.driver.receive(
+                new MessageFrame(founding, 0, asker, 1, new Message.SnapshotRequest(6, SnapshotId.NONE, 0, 64)));
         leader.driver.snapshotProvider().onPieceRead(onlyReadOfTheNewestSnapshot(leader), ten, Value.of(new byte[64]));
         assertEquals(List.of(new SnapshotTask.Hold(ten)), HeldWork.takeAll(leader.held().snapshotTasks));
         cluster.run(4_900);
@@ -557,7 +560,7 @@ class DriverTest {
         long promised = node.driver.status().replica().promised().round();
         MemberId wiped = new MemberId(new NodeId(2), new Incarnation(4_711));
         Message prepare = new Message.Prepare(new Ballot(promised + 10, wiped), 3, 1);
-        node.driver.receive(new Frame(node.driver.status().replica().founding(), 0, wiped, 1, prepare));
+        node.driver.receive(new MessageFrame(node.driver.status().replica().founding(), 0, wiped, 1, prepare));
         assertEquals(promised, node.driver.status().replica().promised().round());
     }
 
@@ -617,9 +620,9 @@ class DriverTest {
         assertFalse(cluster.node(1).driver.isReady());
     }
 
-    private static Frame frameFrom(TurnedNode sender, Message message) {
+    private static MessageFrame frameFrom(TurnedNode sender, Message message) {
         FoundingId founding = sender.driver.status().replica().founding();
-        return new Frame(founding, 0, sender.self, 1, message);
+        return new MessageFrame(founding, 0, sender.self, 1, message);
     }
 
     private static String resultOf(List<CommandOutcome> outcome) {
@@ -675,7 +678,8 @@ class DriverTest {
         TurnedNode follower =
                 members.restart(members.followers().get(0).self.node().number(), 2);
         members.settle();
-        follower.driver.receive(new Frame(leader.driver.status().replica().founding(), 0, leader.self, 1, message));
+        follower.driver.receive(
+                new MessageFrame(leader.driver.status().replica().founding(), 0, leader.self, 1, message));
         return follower.stops.isEmpty() ? "runs" : "stops";
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.message.MessageTable;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Founding;
@@ -15,7 +16,6 @@ import io.paxos.internal.model.MembershipCommands;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -45,7 +45,7 @@ class FrameFilterTest {
     }
 
     private boolean admits(MemberId from, Message message, boolean journalBehind) {
-        return filter.admits(new Frame(FOUNDING.id(), 0, from, 1, message), FOUNDING, journalBehind, false);
+        return filter.admits(new MessageFrame(FOUNDING.id(), 0, from, 1, message), FOUNDING, journalBehind, false);
     }
 
     @Test
@@ -101,7 +101,7 @@ class FrameFilterTest {
     @Test
     void declarationOfAnotherClusterIsDropped() {
         var declaration = new Message.Declaration(List.of(A.node()), List.of(), false);
-        var frame = new Frame(new FoundingId(3, 4), 0, member(9), 1, declaration);
+        var frame = new MessageFrame(new FoundingId(3, 4), 0, member(9), 1, declaration);
 
         assertFalse(filter.admits(frame, FOUNDING, false, false));
         assertTrue(filter.admits(frame, null, false, false));
@@ -109,7 +109,7 @@ class FrameFilterTest {
 
     private String allowedSenders(Message message) {
         assertTrue(admits(A, message), message::toString);
-        if (filter.admits(new Frame(FoundingId.NONE, 0, member(9), 1, message), FOUNDING, false, false)) {
+        if (filter.admits(new MessageFrame(FoundingId.NONE, 0, member(9), 1, message), FOUNDING, false, false)) {
             return "any node";
         }
         assertTrue(admits(WIPED, message), message::toString);
@@ -137,7 +137,7 @@ class FrameFilterTest {
 
     private String diskThatDrops(Message message) {
         boolean slow = !admits(A, message, true);
-        boolean full = !filter.admits(new Frame(FOUNDING.id(), 0, A, 1, message), FOUNDING, false, true);
+        boolean full = !filter.admits(new MessageFrame(FOUNDING.id(), 0, A, 1, message), FOUNDING, false, true);
         return (slow ? "slow or " : "") + (full ? "full" : "none");
     }
 
@@ -147,12 +147,12 @@ class FrameFilterTest {
                 new FoundingId(3, 4),
                 new Membership(1, List.of(member(2)), List.of(), new QuorumSystem.Majority(), 64));
         Message canvass = new Message.Canvass(5, 0);
-        Frame foreign = new Frame(new FoundingId(5, 6), 0, A, 1, canvass);
+        MessageFrame foreign = new MessageFrame(new FoundingId(5, 6), 0, A, 1, canvass);
         assertTrue(filter.revealsSecondFounding(foreign, alone));
         assertFalse(filter.revealsSecondFounding(foreign, FOUNDING));
-        assertFalse(filter.revealsSecondFounding(new Frame(alone.id(), 0, A, 1, canvass), alone));
-        assertFalse(
-                filter.revealsSecondFounding(new Frame(foreign.founding(), 0, A, 1, new Message.Learned(3)), alone));
+        assertFalse(filter.revealsSecondFounding(new MessageFrame(alone.id(), 0, A, 1, canvass), alone));
+        assertFalse(filter.revealsSecondFounding(
+                new MessageFrame(foreign.founding(), 0, A, 1, new Message.Learned(3)), alone));
         raiseFeatureLevel();
         assertFalse(filter.revealsSecondFounding(foreign, alone));
     }

@@ -10,9 +10,9 @@ import io.paxos.internal.base.admission.RefusalTexts;
 import io.paxos.internal.base.admission.ReleaseMemory;
 import io.paxos.internal.base.admission.ReleaseMemory.Seen;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.protocol.ProtocolLimits;
-import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import java.util.HashMap;
 import java.util.List;
@@ -110,11 +110,11 @@ class ReleaseAgreementTest {
         cluster.options = cluster.options.withAutomaticReleaseMax(3);
         var before = cluster.lost;
         cluster.lost = sent -> {
-            Frame frame = sent.frame();
+            MessageFrame frame = sent.frame();
             if (frame.sender().node().number() == 3 && frame.message() instanceof Message.LimitedState limited) {
                 cluster.node(sent.to().number())
                         .inbox
-                        .add(new Frame(frame.founding(), 0, frame.sender(), frame.boot(), limited.state()));
+                        .add(new MessageFrame(frame.founding(), 0, frame.sender(), frame.boot(), limited.state()));
                 return true;
             }
             return false;

@@ -5,6 +5,7 @@ import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.admission.ReleaseMemory;
 import io.paxos.internal.journal.MemoryStorage;
 import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.DurableState;
@@ -34,7 +35,6 @@ import io.paxos.internal.node.work.ScriptedJournal;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.StartMode;
-import io.paxos.message.Frame;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
@@ -61,7 +61,7 @@ import java.util.function.UnaryOperator;
 public final class TurnedNode implements IdealLinkPorts {
 
     /** A frame in flight. */
-    public record Sent(NodeId to, Frame frame) {}
+    public record Sent(NodeId to, MessageFrame frame) {}
 
     public final MemberId self;
     public final RecordLog log;
@@ -81,7 +81,7 @@ public final class TurnedNode implements IdealLinkPorts {
 
     public final List<String> stops = new ArrayList<>();
     public final List<Entry> entries = new ArrayList<>();
-    public final ArrayDeque<Frame> inbox = new ArrayDeque<>();
+    public final ArrayDeque<MessageFrame> inbox = new ArrayDeque<>();
 
     private final HeldWork held = new HeldWork();
     private final NodeWorkers workers;
@@ -327,7 +327,7 @@ public final class TurnedNode implements IdealLinkPorts {
     // ---- ports ----------------------------------------------------------------------------------------------
 
     @Override
-    public void send(NodeId to, Frame frame) {
+    public void send(NodeId to, MessageFrame frame) {
         sent.add(new Sent(to, frame));
     }
 

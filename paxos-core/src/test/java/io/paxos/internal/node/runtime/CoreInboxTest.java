@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.internal.host.HostParts;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.CountedMemory;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
@@ -15,7 +16,6 @@ import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.SoleVoter;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 class CoreInboxTest {
 
-    private static final Frame FRAME = new Frame(
+    private static final MessageFrame FRAME = new MessageFrame(
             new FoundingId(1, 2), 0, new MemberId(new NodeId(2), new Incarnation(3)), 1, new Message.Canvass(5, 0));
 
     private final StopSignal stop = new StopSignal();
@@ -69,7 +69,7 @@ class CoreInboxTest {
     void onlyAQueuedPieceHoldsItsMemoryUntilTheNodeEnds() {
         var memory = new CountedMemory(1_000);
         var piece = new Message.SnapshotPiece(1, new SnapshotId(9, 1_000, 5), 0, Value.borrow(memory));
-        Frame frame = new Frame(FRAME.founding(), 0, FRAME.sender(), 1, piece);
+        MessageFrame frame = new MessageFrame(FRAME.founding(), 0, FRAME.sender(), 1, piece);
         inbox.receive(frame);
         inbox.receive(frame);
         assertEquals(1, inbox.takeDropped());
@@ -116,7 +116,7 @@ class CoreInboxTest {
         for (Message message : List.of(
                 new Message.ChosenValues(((ApplyTask.Slots) SoleVoter.slot(1)).chosen(), 1),
                 new Message.ProgressRequest(1))) {
-            inbox.receive(new Frame(new FoundingId(1, 1), 0, sender, 1, message));
+            inbox.receive(new MessageFrame(new FoundingId(1, 1), 0, sender, 1, message));
         }
         assertEquals(1, inbox.takeDropped());
         assertEquals(1, inbox.poll().size());

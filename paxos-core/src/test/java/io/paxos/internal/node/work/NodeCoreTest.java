@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.SlotRange;
@@ -17,7 +18,6 @@ import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.read.LogRead;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.HostView;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -246,7 +246,7 @@ class NodeCoreTest {
         node.iterate();
         var rival = new MemberId(new NodeId(7), new Incarnation(7));
         var notice = new Message.ChosenNotice(new Ballot(1, rival), new SlotRange(1, 1), 1);
-        var frame = new Frame(new FoundingId(70, 70), 0, rival, 1, notice);
+        var frame = new MessageFrame(new FoundingId(70, 70), 0, rival, 1, notice);
 
         isBriefAfter(1, driver -> driver.receive(frame), clientCommand(1));
 

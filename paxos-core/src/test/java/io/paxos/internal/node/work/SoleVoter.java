@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.internal.journal.MemoryStorage;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
@@ -32,7 +33,6 @@ import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.internal.storage.Storage;
-import io.paxos.message.Frame;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -168,7 +168,7 @@ public final class SoleVoter implements IdealLinkPorts, Application {
     }
 
     @Override
-    public void send(NodeId to, Frame frame) {
+    public void send(NodeId to, MessageFrame frame) {
         sent.add(frame.message());
     }
 

@@ -11,6 +11,7 @@ import io.paxos.internal.message.Message;
 import io.paxos.internal.message.Message.SnapshotOrder;
 import io.paxos.internal.message.Message.SnapshotPiece;
 import io.paxos.internal.message.Message.SnapshotRequest;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.LogIndex;
 import io.paxos.internal.node.apply.store.DiskApplication;
@@ -23,7 +24,6 @@ import io.paxos.internal.storage.FileTree;
 import io.paxos.internal.storage.Storage;
 import io.paxos.internal.storage.StorageFile;
 import io.paxos.internal.storage.StorageIo;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -115,7 +115,7 @@ class StoreServingTest {
 
     private SnapshotId answerTo(Message message) throws IOException {
         node.sent.clear();
-        node.iterate(driver -> driver.receive(new Frame(new FoundingId(7, 8), 0, MEMBER, 1, message)));
+        node.iterate(driver -> driver.receive(new MessageFrame(new FoundingId(7, 8), 0, MEMBER, 1, message)));
         run(500);
         return node.sent.stream()
                 .filter(SnapshotPiece.class::isInstance)

@@ -83,8 +83,7 @@ final class AdminRequestDecoder extends MessageToMessageDecoder<HttpObject> {
     }
 
     private static boolean isServed(HttpRequest request) {
-        return request.protocolVersion().text().startsWith("HTTP/1.")
-                && pathOf(request).startsWith("/");
+        return request.protocolVersion().majorVersion() == 1 && pathOf(request).startsWith("/");
     }
 
     /** A request through a proxy also names the server. */

@@ -11,6 +11,7 @@ import io.paxos.internal.session.SessionTable;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.CredentialSource;
 import io.paxos.transport.netty.GroupGuard;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.internal.connect.Address;
@@ -26,7 +27,6 @@ import io.paxos.transport.netty.internal.endpoint.SessionQuota;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
 import io.paxos.transport.netty.internal.tls.CredentialFiles;
-import io.paxos.transport.netty.internal.tls.CredentialSource;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import io.paxos.transport.netty.internal.wire.TlsFactory;
 import java.io.IOException;
@@ -127,7 +127,6 @@ public final class NettyClientEndpointBuilder {
     }
 
     /** Enables TLS with credentials that need not be files. */
-    @SuppressWarnings("exports") // for the library's Spring support
     public NettyClientEndpointBuilder tlsFrom(CredentialSource source) {
         try {
             credentials = TlsCredentials.load(source, InstantSource.system());

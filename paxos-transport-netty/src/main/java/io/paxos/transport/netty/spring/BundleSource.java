@@ -4,8 +4,8 @@ package io.paxos.transport.netty.spring;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.internal.base.PlainText;
+import io.paxos.transport.netty.CredentialSource;
 import io.paxos.transport.netty.internal.connect.FailureText;
-import io.paxos.transport.netty.internal.tls.CredentialSource;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

@@ -11,6 +11,7 @@ import io.paxos.MembershipOutcome;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.internal.facade.SessionGateway;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
@@ -143,7 +144,8 @@ class MovedClusterTest {
                 .start();
         NettyClientEndpoint endpoint =
                 NettyClientEndpoint.on(HOST, 0).gateway(node.clients()).start();
-        Server server = new Server(id, node, transport.advertisedAddress().orElseThrow(), endpoint);
+        Server server = new Server(
+                id, node, TransportExtensions.of(transport).advertisedAddress().orElseThrow(), endpoint);
         servers.add(server);
         return server;
     }

@@ -18,18 +18,19 @@ import io.paxos.SumStore;
 import io.paxos.internal.base.PieceLender;
 import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.CountedMemory;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
-import io.paxos.transport.netty.DevelopmentCa;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.internal.member.Fixtures;
+import io.paxos.transport.netty.internal.tls.DevelopmentCa;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -73,13 +74,16 @@ class BorrowedPiecesTest {
     private Transport wrap(NettyTransportBuilder builder, boolean declares) {
         Transport netty = builder.allocator(allocator).build();
         InvocationHandler calls = (proxy, method, arguments) -> {
-            if (method.getName().equals("send") && ((Frame) arguments[1]).message() instanceof SnapshotPiece piece) {
+            if (method.getName().equals("send")
+                    && ((MessageFrame) arguments[1]).message() instanceof SnapshotPiece piece) {
                 sent.add(piece);
                 if (drops.test(piece)) {
                     return null;
                 }
             }
-            return method.invoke(netty, arguments);
+            boolean isOfLender = method.getDeclaringClass() == PieceLender.class;
+            return method.invoke(
+                    isOfLender ? TransportExtensions.lenderOf(netty).orElseThrow() : netty, arguments);
         };
         Class<?>[] types =
                 declares ? new Class<?>[] {Transport.class, PieceLender.class} : new Class<?>[] {Transport.class};
@@ -183,11 +187,13 @@ class BorrowedPiecesTest {
         InvocationHandler calls = (proxy, method, arguments) -> {
             if (method.getName().equals("start")) {
                 ((Transport.Receiver) arguments[1])
-                        .receive(new Frame(FoundingId.NONE, 0, Fixtures.member(2), 1, piece));
+                        .receive(new MessageFrame(FoundingId.NONE, 0, Fixtures.member(2), 1, piece));
                 memory.release();
                 throw new IOException("planted");
             }
-            return method.invoke(netty, arguments);
+            boolean isOfLender = method.getDeclaringClass() == PieceLender.class;
+            return method.invoke(
+                    isOfLender ? TransportExtensions.lenderOf(netty).orElseThrow() : netty, arguments);
         };
         var failing = (Transport) Proxy.newProxyInstance(
                 getClass().getClassLoader(), netty.getClass().getInterfaces(), calls);

@@ -9,11 +9,12 @@ import io.paxos.StateMachine;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
-import io.paxos.transport.netty.NettyTransportCounters;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
+import io.paxos.transport.netty.internal.member.NettyTransportCounters;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -122,7 +123,9 @@ final class SocketCluster implements Closeable {
     }
 
     private List<NettyTransportCounters> counters() {
-        return transports.stream().map(NettyTransport::counters).toList();
+        return transports.stream()
+                .map(each -> NettyExtensions.of(each).counters())
+                .toList();
     }
 
     /** Executes the commands, keeps {@code outstanding} of them in flight, and waits until all are done. */

@@ -14,16 +14,17 @@ import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.ReplicatedLog;
 import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
-import io.paxos.transport.netty.DevelopmentCa;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.TlsFiles;
 import io.paxos.transport.netty.admin.AdminServer;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.transport.netty.internal.tls.DevelopmentCa;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -167,7 +168,9 @@ class SpringPropertiesTest extends SpringFixture {
         });
         properties.put("paxos.tls-bundle", "members");
         PaxosNode node = startNode();
-        assertTrue(RunningServers.of(node).configuration().transport().requiresTls());
+        assertTrue(
+                TransportExtensions.of(RunningServers.of(node).configuration().transport())
+                        .requiresTls());
         eventually("a healthy node", () -> node.health().reasons().isEmpty());
 
         bundles.updateBundle("members", bundleOf(ca.issue(home, new ClusterId("bank"), new NodeId(2))));

@@ -2,8 +2,8 @@
 package io.paxos.internal.simulation.fault;
 
 import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -26,7 +26,7 @@ public final class PieceCorruption {
     }
 
     /** Returns the frame, or a corrupted copy with the given probability. */
-    public Frame maybeCorrupt(Frame frame, int perMille) {
+    public MessageFrame maybeCorrupt(MessageFrame frame, int perMille) {
         if (!(frame.message() instanceof SnapshotPiece piece) || piece.piece().length() == 0) {
             return frame;
         }
@@ -51,6 +51,6 @@ public final class PieceCorruption {
             bytes[bit / 8] ^= (byte) (1 << bit % 8);
         }
         SnapshotPiece altered = new SnapshotPiece(piece.nonce(), piece.id(), piece.offset(), Value.of(bytes));
-        return new Frame(frame.founding(), frame.group(), frame.sender(), frame.boot(), altered);
+        return new MessageFrame(frame.founding(), frame.group(), frame.sender(), frame.boot(), altered);
     }
 }

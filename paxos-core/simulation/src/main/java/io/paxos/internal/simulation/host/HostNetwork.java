@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.host;
 
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.simulation.trace.TraceEvent.Loss;
-import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -14,5 +14,5 @@ public interface HostNetwork {
 
     /** Passes a frame to a host, which routes it. Returns why it was lost, or null. */
     @Nullable
-    Loss deliver(NodeId host, Frame frame, int bytes);
+    Loss deliver(NodeId host, MessageFrame frame, int bytes);
 }

@@ -4,6 +4,7 @@ package io.paxos.internal.simulation.host;
 import io.paxos.StateMachine;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Lineage;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Founding;
 import io.paxos.internal.model.FoundingPlan;
@@ -27,7 +28,6 @@ import io.paxos.internal.simulation.trace.TraceEvent.Loss;
 import io.paxos.internal.simulation.world.EventRecorder;
 import io.paxos.internal.simulation.world.SearchBudget;
 import io.paxos.internal.simulation.world.SimulatedCluster;
-import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import io.paxos.simulation.Workload;
 import java.util.List;
@@ -145,7 +145,7 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
     }
 
     @Override
-    public @Nullable Loss deliver(NodeId host, Frame frame, int bytes) {
+    public @Nullable Loss deliver(NodeId host, MessageFrame frame, int bytes) {
         return cluster.node(host).receive(frame, bytes);
     }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.simulation.host;
 
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.world.SimulatedDisk;
-import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import java.io.IOException;
@@ -68,7 +68,7 @@ public final class SimulatedHost {
         }
     }
 
-    public void onArrival(Frame frame) {
+    public void onArrival(MessageFrame frame) {
         if (process != null) {
             process.transport().onArrival(frame);
         }

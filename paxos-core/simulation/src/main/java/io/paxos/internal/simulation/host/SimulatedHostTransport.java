@@ -3,6 +3,7 @@ package io.paxos.internal.simulation.host;
 
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.message.Frame;
@@ -30,7 +31,7 @@ public final class SimulatedHostTransport implements Transport {
     private final Map<Integer, SimulatedProcess> senders = new HashMap<>();
 
     private final List<Runnable> unflushed = new ArrayList<>();
-    private final Map<NodeId, List<Frame>> unread = new HashMap<>();
+    private final Map<NodeId, List<MessageFrame>> unread = new HashMap<>();
     private long unflushedSinceMicros;
     private long groupFrameMicros;
     private Set<NodeId> peersWithoutBeats = Set.of();
@@ -52,7 +53,8 @@ public final class SimulatedHostTransport implements Transport {
     }
 
     @Override
-    public void send(NodeId to, Frame frame) {
+    public void send(NodeId to, Frame opaque) {
+        var frame = (MessageFrame) opaque;
         if (unflushed.isEmpty()) {
             unflushedSinceMicros = cluster.nowMicros();
         }
@@ -70,13 +72,13 @@ public final class SimulatedHostTransport implements Transport {
         unflushed.add(Objects.requireNonNull(senders.get(frame.group())).prepareSend(to, frame));
     }
 
-    private void carryBeat(SimulatedHost to, Frame beat) {
+    private void carryBeat(SimulatedHost to, MessageFrame beat) {
         if (!peersWithoutBeats.contains(to.id())) {
             carry(to, beat);
         }
     }
 
-    private void carry(SimulatedHost to, Frame frame) {
+    private void carry(SimulatedHost to, MessageFrame frame) {
         cluster.placementGroup()
                 .network()
                 .carryBetweenHosts(
@@ -106,8 +108,8 @@ public final class SimulatedHostTransport implements Transport {
         unflushed.clear();
     }
 
-    void onArrival(Frame frame) {
-        List<Frame> batch = unread.computeIfAbsent(frame.sender().node(), sender -> new ArrayList<>());
+    void onArrival(MessageFrame frame) {
+        List<MessageFrame> batch = unread.computeIfAbsent(frame.sender().node(), sender -> new ArrayList<>());
         if (batch.isEmpty()) {
             cluster.scheduler().after(cluster.config().iterationMicros(), () -> read(batch));
         }
@@ -118,9 +120,9 @@ public final class SimulatedHostTransport implements Transport {
         receiver.peerEnded(peer);
     }
 
-    private void read(List<Frame> batch) {
+    private void read(List<MessageFrame> batch) {
         if (process.isRunning()) {
-            receiver.receive(batch.size() > 1 ? throughBundle(batch) : batch);
+            receiver.receive(MessageFrame.opaque(batch.size() > 1 ? throughBundle(batch) : batch));
         } else if (!process.hasEnded()) {
             batch.forEach(receiver::receive); // This only queues the frames.
         }
@@ -140,7 +142,7 @@ public final class SimulatedHostTransport implements Transport {
     @Override
     public void close() {}
 
-    private static List<Frame> throughBundle(List<Frame> frames) {
+    private static List<MessageFrame> throughBundle(List<MessageFrame> frames) {
         ByteBuffer bytes = ByteBuffer.allocate(
                 frames.stream().mapToInt(FrameFormat::encodedLength).sum());
         FrameFormat.encodeBundle(frames, bytes);

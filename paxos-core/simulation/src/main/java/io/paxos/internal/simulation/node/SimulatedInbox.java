@@ -3,6 +3,7 @@ package io.paxos.internal.simulation.node;
 
 import io.paxos.internal.host.link.HostTicks;
 import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.node.work.DriverInput;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeTicks;
@@ -103,7 +104,7 @@ final class SimulatedInbox implements Transport.Receiver, HostTicks.TimedTask {
     }
 
     /** Queues a frame. Returns the reason if it is dropped, or null. */
-    TraceEvent.@Nullable Loss admit(Frame frame, int bytes) {
+    TraceEvent.@Nullable Loss admit(MessageFrame frame, int bytes) {
         if ((frameBytes > 0 && frameBytes + bytes > config.inboxBytesMax)
                 || environment.limits().refuses(frame.message())) {
             droppedFrames++;
@@ -119,7 +120,8 @@ final class SimulatedInbox implements Transport.Receiver, HostTicks.TimedTask {
     }
 
     @Override
-    public void receive(Frame frame) {
+    public void receive(Frame opaque) {
+        var frame = (MessageFrame) opaque;
         admit(frame, FrameFormat.encodedLength(frame));
     }
 

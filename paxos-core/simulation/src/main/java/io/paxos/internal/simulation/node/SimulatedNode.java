@@ -5,6 +5,7 @@ import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.base.admission.ReleaseMemory;
 import io.paxos.internal.journal.Journal;
 import io.paxos.internal.journal.SegmentedJournal;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
@@ -24,7 +25,6 @@ import io.paxos.internal.simulation.world.SimulatedClock;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.internal.simulation.world.WallClocks;
-import io.paxos.message.Frame;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -642,7 +642,7 @@ public final class SimulatedNode {
     // ---- input from peers and clients ----------------------------------------------------------------------
 
     /** Delivers a frame. Returns the reason if it is dropped, or null. */
-    public @Nullable Loss receive(Frame frame, int bytes) {
+    public @Nullable Loss receive(MessageFrame frame, int bytes) {
         SimulatedProcess running = process;
         if (host != null) {
             host.onArrival(frame);

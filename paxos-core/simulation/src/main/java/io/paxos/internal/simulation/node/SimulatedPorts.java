@@ -3,6 +3,7 @@ package io.paxos.internal.simulation.node;
 
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.EffectExecutor.StepObserver;
@@ -14,7 +15,6 @@ import io.paxos.internal.simulation.FaultClass;
 import io.paxos.internal.simulation.trace.TraceEvent;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SimulatedTransport;
-import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
@@ -46,7 +46,7 @@ final class SimulatedPorts implements DriverPorts {
     }
 
     @Override
-    public void send(NodeId to, Frame frame) {
+    public void send(NodeId to, MessageFrame frame) {
         boolean isLost =
                 (frame.message() instanceof Message.MemberState || frame.message() instanceof Message.LimitedState)
                         && !cluster.upgrades().changesReleases()

@@ -8,6 +8,7 @@ import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.group.RangeKeeper;
 import io.paxos.internal.group.exchange.Exchange;
 import io.paxos.internal.journal.Journal;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.DurableState;
@@ -64,7 +65,6 @@ import io.paxos.internal.simulation.world.RunConfig;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SimulatedTransport;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
-import io.paxos.message.Frame;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
@@ -316,12 +316,12 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
     }
 
     @Nullable
-    Loss receive(Frame frame, int bytes) {
+    Loss receive(MessageFrame frame, int bytes) {
         return inbox.admit(frame, bytes);
     }
 
     /** Records a frame as sent. It leaves when the result runs. */
-    public Runnable prepareSend(NodeId to, Frame frame) {
+    public Runnable prepareSend(NodeId to, MessageFrame frame) {
         return cluster.network().prepareSend(transport, to, frame);
     }
 

@@ -2,12 +2,12 @@
 package io.paxos.internal.simulation.world;
 
 import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.simulation.fault.PieceCorruption;
 import io.paxos.internal.simulation.host.HostNetwork;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.trace.TraceEvent;
 import io.paxos.internal.simulation.trace.TraceEvent.Loss;
-import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -52,10 +52,10 @@ public final class SimulatedNetwork {
         private final SimulatedTransport from;
         private final SimulatedNode to;
         private final String address;
-        private final Frame frame;
+        private final MessageFrame frame;
         private final int bytes;
 
-        TracedFrame(long id, SimulatedTransport from, SimulatedNode to, Frame frame, int bytes) {
+        TracedFrame(long id, SimulatedTransport from, SimulatedNode to, MessageFrame frame, int bytes) {
             this.id = id;
             this.from = from;
             this.to = to;
@@ -250,9 +250,9 @@ public final class SimulatedNetwork {
     // ---- frames ---------------------------------------------------------------------------------------------
 
     /** Records a frame as sent. It leaves when the result runs. */
-    public Runnable prepareSend(SimulatedTransport from, NodeId receiver, Frame frame) {
+    public Runnable prepareSend(SimulatedTransport from, NodeId receiver, MessageFrame frame) {
         SimulatedNode to = nodes.get(receiver.number() - 1);
-        Frame carried = conditions.damagedPiecesPerMille > 0
+        MessageFrame carried = conditions.damagedPiecesPerMille > 0
                 ? pieceCorruption.maybeCorrupt(frame, conditions.damagedPiecesPerMille)
                 : frame;
         int bytes;
@@ -303,14 +303,14 @@ public final class SimulatedNetwork {
     }
 
     /** Encodes and decodes a frame, as two processes would. */
-    private Frame encodeAndDecode(Frame frame) {
+    private MessageFrame encodeAndDecode(MessageFrame frame) {
         int length = FrameFormat.encodedLength(frame);
         if (length > buffer.capacity()) {
             buffer = ByteBuffer.allocate(2 * length);
         }
         FrameFormat.encode(frame, buffer.clear());
         buffer.flip();
-        Frame decoded = FrameFormat.decode(buffer);
+        MessageFrame decoded = FrameFormat.decode(buffer);
         recorder.addToFingerprint(buffer.getInt(FrameFormat.HEADER_BYTES - Integer.BYTES));
         return decoded;
     }

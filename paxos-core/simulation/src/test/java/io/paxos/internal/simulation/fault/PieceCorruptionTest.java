@@ -4,9 +4,9 @@ package io.paxos.internal.simulation.fault;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -23,14 +23,14 @@ class PieceCorruptionTest {
         Set<Value> sent = new HashSet<>();
         for (int i = 0; i < 30; i++) {
             corruption.maybeCorrupt(wholeSnapshot(new byte[] {7, 7, 7, 7}), 0);
-            Frame corrupted = corruption.maybeCorrupt(wholeSnapshot(new byte[2]), 1_000);
+            MessageFrame corrupted = corruption.maybeCorrupt(wholeSnapshot(new byte[2]), 1_000);
             sent.add(((Message.SnapshotPiece) corrupted.message()).piece());
         }
         assertTrue(sent.contains(Value.of(new byte[] {7, 7})), sent::toString);
     }
 
-    private static Frame wholeSnapshot(byte[] bytes) {
+    private static MessageFrame wholeSnapshot(byte[] bytes) {
         Message piece = new Message.SnapshotPiece(1, new SnapshotId(bytes.length, bytes.length, 1), 0, Value.of(bytes));
-        return new Frame(new FoundingId(1, 1), 0, new MemberId(new NodeId(1), new Incarnation(1)), 1, piece);
+        return new MessageFrame(new FoundingId(1, 1), 0, new MemberId(new NodeId(1), new Incarnation(1)), 1, piece);
     }
 }

@@ -4,6 +4,7 @@ package io.paxos.internal.node.driver.member;
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.ProblemCode;
 import io.paxos.internal.message.Message.Declaration;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.FrameSender;
@@ -14,7 +15,6 @@ import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Frame;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
@@ -98,7 +98,7 @@ public final class AutoJoin {
     }
 
     /** Inspects each frame that the filter has admitted. */
-    public void onFrame(Frame frame) {
+    public void onFrame(MessageFrame frame) {
         if (declared.isEmpty()) {
             return;
         }

@@ -2,13 +2,13 @@
 package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.FrameSender;
 import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import java.util.List;
@@ -71,7 +71,7 @@ public final class RivalClusters {
     }
 
     /** Inspects a frame of another node, whether it reaches the core or not. */
-    public void onFrame(Frame frame) {
+    public void onFrame(MessageFrame frame) {
         Founding own = outbox.founding();
         if (own == null || !members.isOnlyVoter() || frame.group() != 0) {
             return;

@@ -12,6 +12,7 @@ import io.paxos.internal.node.runtime.request.CallbackExecutor;
 import io.paxos.internal.protocol.PlanMismatch;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
@@ -68,7 +69,8 @@ public final class MembershipReporter {
         } else if (mode.isAutomatic()) {
             remindOfAdmission(status.replica(), nowMillis);
         } else if (mode.mayJoin() && claimReminderIfDue(nowMillis)) {
-            String address = transport.advertisedAddress().orElse("HOST:PORT");
+            String address =
+                    TransportExtensions.of(transport).advertisedAddress().orElse("HOST:PORT");
             String option = status.self().isWitness() ? " --witness" : "";
             advice.info(
                     "{}: waits to be added. Run `{} add {} {}` on a member, or `replace` after a lost disk",

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.TurnedCluster;
 import io.paxos.internal.node.driver.TurnedNode;
 import io.paxos.internal.protocol.Notice;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.SessionId;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ class BacklogTest {
         Message refusal = new Message.ForwardRefused(
                 Message.RefusalReason.OVERLOADED, refused.sequence(), follower.self, Ballot.NONE, 0);
         FoundingId founding = leader.log.recover(leader.self, 1).founding().id();
-        follower.inbox.add(new Frame(founding, 0, leader.self, 1, refusal));
+        follower.inbox.add(new MessageFrame(founding, 0, leader.self, 1, refusal));
         cluster.run(5_000);
         assertEquals(1, forwards.size());
         leader.backlogged = Set.of();
@@ -125,7 +125,7 @@ class BacklogTest {
         Message refusal = new Message.ClientRefused(
                 Message.RefusalReason.OVERLOADED, large.session(), large.sequence(), Ballot.NONE, 0);
         FoundingId founding = leader.log.recover(leader.self, 1).founding().id();
-        follower.inbox.add(new Frame(founding, 0, leader.self, 1, refusal));
+        follower.inbox.add(new MessageFrame(founding, 0, leader.self, 1, refusal));
         cluster.run(20);
         return large;
     }

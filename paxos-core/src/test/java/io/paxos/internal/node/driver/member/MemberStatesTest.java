@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.node.driver.IdealLinkPorts;
 import io.paxos.internal.node.driver.PeerPorts;
@@ -13,7 +14,6 @@ import io.paxos.internal.node.driver.TurnedNode;
 import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.Timing;
-import io.paxos.message.Frame;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -45,7 +45,7 @@ class MemberStatesTest {
         }
 
         @Override
-        public void send(NodeId to, Frame frame) {}
+        public void send(NodeId to, MessageFrame frame) {}
 
         @Override
         public void onNotice(Notice notice) {}

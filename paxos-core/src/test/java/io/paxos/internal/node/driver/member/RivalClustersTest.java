@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.node.driver.TurnedCluster;
 import io.paxos.internal.node.driver.TurnedNode;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -26,7 +26,7 @@ class RivalClustersTest {
     private final TurnedCluster cluster = new TurnedCluster(1);
 
     private static void meet(TurnedNode node, FoundingId founding) {
-        node.inbox.add(new Frame(founding, 0, NON_MEMBER, 1, new Message.FollowRequest(founding)));
+        node.inbox.add(new MessageFrame(founding, 0, NON_MEMBER, 1, new Message.FollowRequest(founding)));
     }
 
     private TurnedNode restartListingANonMember() {
@@ -53,7 +53,7 @@ class RivalClustersTest {
 
         TurnedCluster three = new TurnedCluster(3);
         TurnedNode asked = three.settle();
-        asked.inbox.add(new Frame(OTHER, 0, NON_MEMBER, 1, question));
+        asked.inbox.add(new MessageFrame(OTHER, 0, NON_MEMBER, 1, question));
         asked.turn(three.nowMillis);
         assertTrue(asked.takeSent().contains("FollowAnswer>n7"));
     }
@@ -67,10 +67,10 @@ class RivalClustersTest {
         TurnedCluster other = new TurnedCluster(1);
         TurnedNode asked = other.settle();
         asked.sent.clear();
-        asked.inbox.add(new Frame(OTHER, 0, NON_MEMBER, 1, question));
+        asked.inbox.add(new MessageFrame(OTHER, 0, NON_MEMBER, 1, question));
         asked.turn(other.nowMillis);
-        asking.inbox.add(
-                new Frame(OTHER, 0, NON_MEMBER, 1, asked.sent.get(0).frame().message()));
+        asking.inbox.add(new MessageFrame(
+                OTHER, 0, NON_MEMBER, 1, asked.sent.get(0).frame().message()));
         asking.turn(cluster.nowMillis);
 
         assertEquals(List.of(RivalClusters.REFUSED), asked.submit("lost", 1_000));
@@ -120,7 +120,7 @@ class RivalClustersTest {
         two.settle();
 
         MemberId reused = new MemberId(removed.node(), new Incarnation(70));
-        kept.inbox.add(new Frame(OTHER, 0, reused, 1, new Message.FollowRequest(OTHER)));
+        kept.inbox.add(new MessageFrame(OTHER, 0, reused, 1, new Message.FollowRequest(OTHER)));
         two.run(1_000);
         assertEquals(List.of(), kept.driver.status().cluster().rivals());
         assertTrue(kept.driver.isReady());

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message.DurableProgress;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.TurnedCluster;
 import io.paxos.internal.node.driver.TurnedNode;
 import io.paxos.internal.protocol.ProtocolLimits;
-import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,7 +92,8 @@ class SaturatedPromotionTest {
         for (long end = cluster.nowMillis + PERIOD_MILLIS; cluster.nowMillis < end; ) {
             learner.applyStuck = end - cluster.nowMillis < PERIOD_MILLIS / 2; // It first applies its old log.
             var unusedShare = runLoad(TurnedCluster.TICK_MILLIS);
-            List<Frame> frames = leader.inbox.stream().map(this::withTransfer).toList();
+            List<MessageFrame> frames =
+                    leader.inbox.stream().map(this::withTransfer).toList();
             leader.inbox.clear();
             leader.inbox.addAll(frames);
         }
@@ -100,10 +101,10 @@ class SaturatedPromotionTest {
         learner.applyStuck = false;
     }
 
-    private Frame withTransfer(Frame frame) {
+    private MessageFrame withTransfer(MessageFrame frame) {
         if (frame.sender().equals(learner.self) && frame.message() instanceof DurableProgress real) {
             var fetching = new DurableProgress(real.knownChosen(), real.featureLevel(), real.promised(), 0, 1 << 30);
-            return new Frame(frame.founding(), frame.group(), frame.sender(), frame.boot(), fetching);
+            return new MessageFrame(frame.founding(), frame.group(), frame.sender(), frame.boot(), fetching);
         }
         return frame;
     }

@@ -2,8 +2,8 @@
 package io.paxos.transport.netty.internal.endpoint;
 
 import io.paxos.internal.facade.EndpointStatus;
+import io.paxos.internal.transport.RestartHazard;
 import io.paxos.model.NodeId;
-import io.paxos.transport.RestartHazard;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;

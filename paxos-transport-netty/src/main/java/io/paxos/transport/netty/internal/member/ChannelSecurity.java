@@ -3,7 +3,6 @@ package io.paxos.transport.netty.internal.member;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
-import io.paxos.transport.netty.ConnectionSecurity;
 
 /** Finds out whether a channel uses TLS. */
 final class ChannelSecurity {

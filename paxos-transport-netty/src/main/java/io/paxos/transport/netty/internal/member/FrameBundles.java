@@ -2,7 +2,7 @@
 package io.paxos.transport.netty.internal.member;
 
 import io.paxos.internal.message.FrameFormat;
-import io.paxos.message.Frame;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.transport.netty.internal.member.OutboundLink.Outgoing;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class FrameBundles {
             if (to - from == 1) {
                 FrameFormat.encode(first.frame(), first.bytes(), out);
             } else {
-                List<Frame> bundled = new ArrayList<>(to - from);
+                List<MessageFrame> bundled = new ArrayList<>(to - from);
                 for (int i = from; i < to; i++) {
                     bundled.add(frames.get(i).frame());
                 }

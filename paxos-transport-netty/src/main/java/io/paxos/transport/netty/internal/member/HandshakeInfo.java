@@ -2,7 +2,7 @@
 package io.paxos.transport.netty.internal.member;
 
 import io.paxos.internal.message.FrameFormat;
-import io.paxos.message.Frame;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.model.ClusterId;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -86,7 +86,7 @@ public record HandshakeInfo(
     }
 
     /** Returns whether this process may have sent the frame. Each replica of a host has its own directory and boot. */
-    boolean isSenderOf(Frame frame) {
+    boolean isSenderOf(MessageFrame frame) {
         if (frame.group() > 0 && group == ALL_GROUPS) {
             return frame.sender().node().equals(self.node());
         }

@@ -9,11 +9,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.PieceMemory;
-import io.paxos.message.Frame;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.ConnectionSecurity;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.ForeignProtocol;
@@ -93,7 +92,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private int frameLength;
 
     /** Decoded frames of the current socket read. The receiver gets them in one call. */
-    private List<Frame> decodedFrames = new ArrayList<>();
+    private List<MessageFrame> decodedFrames = new ArrayList<>();
 
     /** The memory of the pieces that were decoded since the last delivery. */
     private final List<PieceMemory> decodedPieces = new ArrayList<>();
@@ -317,7 +316,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             return;
         }
         ByteBuffer bytes = in.internalNioBuffer(in.readerIndex(), length);
-        List<Frame> frames = decodeKnown(bytes);
+        List<MessageFrame> frames = decodeKnown(bytes);
         in.skipBytes(length);
         frameLength = 0;
         if (frames.isEmpty()) {
@@ -328,7 +327,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         }
         HandshakeInfo identity = peer;
         for (int i = 0; i < frames.size(); i++) {
-            Frame frame = frames.get(i);
+            MessageFrame frame = frames.get(i);
             if (identity == null || !identity.isSenderOf(frame)) {
                 closeMisbehaving(
                         ctx, "a frame of " + frame.sender() + " boot " + frame.boot() + " group " + frame.group());
@@ -340,7 +339,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         local.metrics().bytesReceived.add(length);
     }
 
-    private List<Frame> decodeKnown(ByteBuffer bytes) {
+    private List<MessageFrame> decodeKnown(ByteBuffer bytes) {
         if (FrameFormat.isBundle(bytes)) {
             return FrameFormat.decodeBundle(bytes);
         }
@@ -364,10 +363,10 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         if (decodedFrames.isEmpty()) {
             return;
         }
-        List<Frame> frames = decodedFrames;
+        List<MessageFrame> frames = decodedFrames;
         decodedFrames = new ArrayList<>(frames.size());
         try {
-            local.receiver().receive(frames);
+            local.receiver().receive(MessageFrame.opaque(frames));
         } catch (Throwable thrown) { // includes errors, because the event loop serves other connections too
             LOG.error(
                     "{}: the receiver failed on {} frames from {}; closing that connection",

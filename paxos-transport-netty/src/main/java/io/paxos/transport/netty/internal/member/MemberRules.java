@@ -3,12 +3,12 @@ package io.paxos.transport.netty.internal.member;
 
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.CredentialSource;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.tls.CaTrust;
 import io.paxos.transport.netty.internal.tls.CertificateNames;
 import io.paxos.transport.netty.internal.tls.CertificateRules;
-import io.paxos.transport.netty.internal.tls.CredentialSource;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

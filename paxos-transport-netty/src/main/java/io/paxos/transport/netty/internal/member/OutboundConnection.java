@@ -10,7 +10,6 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.CopyRefusal;
-import io.paxos.transport.netty.ConnectionSecurity;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;

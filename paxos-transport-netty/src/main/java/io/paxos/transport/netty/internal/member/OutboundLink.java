@@ -10,10 +10,9 @@ import io.netty.channel.EventLoop;
 import io.paxos.internal.base.HeldPieces;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.MemberAddress;
-import io.paxos.message.Frame;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.ConnectionSecurity;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import java.net.InetAddress;
@@ -62,12 +61,12 @@ public final class OutboundLink implements PeerConnector.Listener {
             PeerWatchdog watchdog,
             CongestionDetector congestion) {
 
-        boolean supports(Frame frame) {
+        boolean supports(MessageFrame frame) {
             return frameVersion == FrameFormat.VERSION_MAX || FrameFormat.versionOf(frame.message()) <= frameVersion;
         }
     }
 
-    record Outgoing(Frame frame, int bytes, FramePriority priority) {}
+    record Outgoing(MessageFrame frame, int bytes, FramePriority priority) {}
 
     private final TransportContext local;
     private final NodeId peer;
@@ -122,7 +121,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     // ---- the thread that runs the core ----
 
     /** Queues the frame for the next flush, or drops and counts it. */
-    public void offer(Frame frame) {
+    public void offer(MessageFrame frame) {
         OpenConnection connection = open;
         int bytes = connection == null ? 0 : encodedLength(frame);
         FramePriority priority = FramePriority.of(frame.message(), bytes);
@@ -135,7 +134,7 @@ public final class OutboundLink implements PeerConnector.Listener {
         unflushed.add(new Outgoing(frame, bytes, priority));
     }
 
-    private static int encodedLength(Frame frame) {
+    private static int encodedLength(MessageFrame frame) {
         try {
             return FrameFormat.encodedLength(frame);
         } catch (IllegalArgumentException longerThanAnInt) {
@@ -389,7 +388,7 @@ public final class OutboundLink implements PeerConnector.Listener {
         ByteBuf buffer = Unpooled.EMPTY_BUFFER;
         int encodedFrames;
         try {
-            Frame first = frames.get(0).frame();
+            MessageFrame first = frames.get(0).frame();
             if (HeldPieces.memoryOf(first) instanceof PiecePool.PooledPiece piece) { // bulk frames are written alone
                 buffer = piece.encode(first);
                 encodedFrames = 1;

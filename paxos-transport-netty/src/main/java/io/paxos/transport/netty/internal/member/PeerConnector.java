@@ -10,7 +10,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.node.client.RetryBackoff;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.ConnectionSecurity;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.Connector;

@@ -3,7 +3,6 @@ package io.paxos.transport.netty.internal.member;
 
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.ConnectionSecurity;
 import io.paxos.transport.netty.internal.member.ControlFrame.Reason;
 import io.paxos.transport.netty.internal.member.ControlFrame.Refusal;
 import java.util.List;

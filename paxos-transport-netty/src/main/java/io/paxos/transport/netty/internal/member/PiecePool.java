@@ -8,8 +8,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.paxos.internal.base.PieceLender;
 import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.PieceMemory;
-import io.paxos.message.Frame;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -98,7 +98,7 @@ public final class PiecePool {
         }
 
         /** Encodes the frame that carries this piece, without copying the piece. The result outlives the references. */
-        ByteBuf encode(Frame frame) {
+        ByteBuf encode(MessageFrame frame) {
             byte[] head = FrameFormat.encodeHead(frame, length);
             return Unpooled.wrappedBuffer(
                     allocator.directBuffer(head.length).writeBytes(head), buffer.retainedSlice(0, length));

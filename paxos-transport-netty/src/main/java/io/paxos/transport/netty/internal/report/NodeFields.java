@@ -14,11 +14,13 @@ import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.internal.facade.node.JournalFinding;
 import io.paxos.internal.facade.node.LearnerStatus;
 import io.paxos.internal.facade.node.SnapshotProgress;
+import io.paxos.internal.transport.RestartHazard;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.NodeId;
-import io.paxos.transport.RestartHazard;
 import io.paxos.transport.Transport;
-import io.paxos.transport.netty.ConnectionSecurity;
 import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.internal.member.ConnectionSecurity;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.LinkedHashMap;
@@ -272,15 +274,17 @@ public final class NodeFields {
         page.section("Peers");
         if (transport instanceof NettyTransport netty) {
             page.field("member_tls", netty.tlsMode().name().toLowerCase(Locale.ROOT));
-            netty.certificateExpiry().ifPresent(expiry -> page.field("tls_certificate_expires", expiry));
-            page.field("frames_skipped", netty.counters().framesSkipped());
+            TransportExtensions.of(netty)
+                    .certificateExpiry()
+                    .ifPresent(expiry -> page.field("tls_certificate_expires", expiry));
+            page.field("frames_skipped", NettyExtensions.of(netty).counters().framesSkipped());
         }
         addresses(status, configured).forEach((peer, address) -> {
             boolean isSelf = peer.equals(self);
             String reachability = isSelf ? "this node" : transport.isReachable(peer) ? "reachable" : "unreachable";
             page.field("peer_" + peer, "address=" + address + ",state=" + reachability);
             if (!isSelf && transport instanceof NettyTransport netty) {
-                page.field("tls_" + peer, describe(netty.security(peer)));
+                page.field("tls_" + peer, describe(NettyExtensions.of(netty).security(peer)));
                 page.field("frame_version_" + peer, transport.frameVersion(peer));
             }
         });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.report;
 
-import io.paxos.transport.RestartHazard;
+import io.paxos.internal.transport.RestartHazard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.tls;
 
-import io.paxos.transport.RestartHazard;
+import io.paxos.internal.transport.RestartHazard;
+import io.paxos.transport.netty.CredentialSource;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.tls.CertificateRules.Defect;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.tls;
 
+import io.paxos.transport.netty.CredentialSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.internal.tls;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
+import io.paxos.transport.netty.CredentialSource;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
 import java.security.GeneralSecurityException;

@@ -19,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.paxos.message.Frame;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -42,7 +42,7 @@ class CarryGroupsTest {
 
     private final ListAppender<ILoggingEvent> log = listenTo(NettyTransport.class);
     private final List<NettyTransport> opened = new ArrayList<>();
-    private final List<Frame> received = new CopyOnWriteArrayList<>();
+    private final List<MessageFrame> received = new CopyOnWriteArrayList<>();
     private final int[] ports = {0, Ports.free(), Ports.free()};
 
     @AfterEach
@@ -60,15 +60,15 @@ class CarryGroupsTest {
         if (isHost) {
             transport.carryGroups();
         }
-        transport.start(introduction(number, 1), received::add);
+        transport.start(introduction(number, 1), arriving -> received.add((MessageFrame) arriving));
         return transport;
     }
 
     /** A replica has its own incarnation and boot. */
-    private static Frame frameOfGroup(int group, int node) {
-        Frame frame = heartbeat(node, 1, 1);
+    private static MessageFrame frameOfGroup(int group, int node) {
+        MessageFrame frame = heartbeat(node, 1, 1);
         MemberId replica = new MemberId(new NodeId(node), new Incarnation(99));
-        return new Frame(frame.founding(), group, replica, 7, frame.message());
+        return new MessageFrame(frame.founding(), group, replica, 7, frame.message());
     }
 
     @Test
@@ -121,7 +121,8 @@ class CarryGroupsTest {
         assertClosedAfter(greeting(2, 1), heartbeat(2, 1, 1), frameOfGroup(7, 2));
     }
 
-    private void assertClosedAfter(HandshakeInfo greeting, Frame valid, Frame invalid) throws IOException {
+    private void assertClosedAfter(HandshakeInfo greeting, MessageFrame valid, MessageFrame invalid)
+            throws IOException {
         try (RawConnection peer = RawConnection.to(ports[1], null)) {
             assertInstanceOf(ControlFrame.Welcome.class, peer.exchange(concat(hello(greeting), encoded(valid))));
             until("the valid frame has arrived", () -> !received.isEmpty());

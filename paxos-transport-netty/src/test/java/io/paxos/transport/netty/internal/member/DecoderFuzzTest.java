@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.build.Effort;
-import io.paxos.message.Frame;
+import io.paxos.internal.message.MessageFrame;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class DecoderFuzzTest {
     private static final int STREAMS = Effort.of(5_000, 100_000);
 
-    private static final List<Frame> FRAMES =
+    private static final List<MessageFrame> FRAMES =
             List.of(heartbeat(2, 3, 1), accept(2, 3, 40), heartbeat(2, 3, 2), accept(2, 3, 700));
 
     private static final byte[] STREAM = concat(

@@ -7,12 +7,12 @@ import ch.qos.logback.core.read.ListAppender;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -89,24 +89,24 @@ public final class Fixtures {
                 new ConcurrentHashMap<>());
     }
 
-    public static Frame heartbeat(int from, long boot, long sequence) {
+    public static MessageFrame heartbeat(int from, long boot, long sequence) {
         Message message = new Message.Heartbeat(new Ballot(3, member(from)), sequence, true, 17);
-        return new Frame(new FoundingId(7, 8), 0, member(from), boot, message);
+        return new MessageFrame(new FoundingId(7, 8), 0, member(from), boot, message);
     }
 
-    public static Frame accept(int from, long boot, int valueBytes) {
+    public static MessageFrame accept(int from, long boot, int valueBytes) {
         Proposal proposal = new Proposal(9, new Ballot(3, member(from)), Value.of(new byte[valueBytes]));
-        return new Frame(new FoundingId(7, 8), 0, member(from), boot, new Message.Accept(proposal));
+        return new MessageFrame(new FoundingId(7, 8), 0, member(from), boot, new Message.Accept(proposal));
     }
 
-    public static Frame notice(int from, long boot) {
+    public static MessageFrame notice(int from, long boot) {
         Message message = new Message.ChosenNotice(new Ballot(3, member(from)), new SlotRange(9, 9), 9);
-        return new Frame(new FoundingId(7, 8), 0, member(from), boot, message);
+        return new MessageFrame(new FoundingId(7, 8), 0, member(from), boot, message);
     }
 
-    public static Frame piece(int from, long boot, int bytes) {
+    public static MessageFrame piece(int from, long boot, int bytes) {
         Message message = new Message.SnapshotPiece(1, new SnapshotId(9, 1L << 30, 5), 0, Value.of(new byte[bytes]));
-        return new Frame(new FoundingId(7, 8), 0, member(from), boot, message);
+        return new MessageFrame(new FoundingId(7, 8), 0, member(from), boot, message);
     }
 
     public static byte[] hello(HandshakeInfo greeting) {
@@ -120,7 +120,7 @@ public final class Fixtures {
         return ControlCodec.encode(new ControlFrame.Welcome(greeting));
     }
 
-    public static byte[] encoded(Frame frame) {
+    public static byte[] encoded(MessageFrame frame) {
         ByteBuffer out = ByteBuffer.allocate(FrameFormat.encodedLength(frame));
         FrameFormat.encode(frame, out);
         return out.array();

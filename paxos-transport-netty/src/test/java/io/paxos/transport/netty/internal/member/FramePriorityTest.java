@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.message.SampleMessages;
 import io.paxos.internal.model.Command;
-import io.paxos.message.Frame;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Checks which frames may overtake others. Frames whose order matters must share a priority, even if small. */
 class FramePriorityTest {
 
-    private static FramePriority of(Frame frame) {
+    private static FramePriority of(MessageFrame frame) {
         return FramePriority.of(frame.message(), FrameFormat.encodedLength(frame));
     }
 
@@ -113,7 +113,7 @@ class FramePriorityTest {
 
     @Test
     void smallValuesAndChosenNoticesShareOnePriority() {
-        Frame nine = accept(1, 1, 10);
+        MessageFrame nine = accept(1, 1, 10);
         assertEquals(FramePriority.VALUES, of(nine));
         assertEquals(FramePriority.VALUES, of(notice(1, 1)));
         assertEquals(

@@ -24,6 +24,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.message.Frame;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
@@ -61,8 +62,8 @@ class InboundConnectionTest {
         wire.feedByteByByte(hello(greeting(2, 3)));
         assertEquals(List.of(new ControlFrame.Welcome(wire.local.greetingFor(N2))), wire.answers());
 
-        List<Frame> frames = List.of(heartbeat(2, 3, 1), accept(2, 3, 1_000), heartbeat(2, 3, 2));
-        for (Frame frame : frames) {
+        List<MessageFrame> frames = List.of(heartbeat(2, 3, 1), accept(2, 3, 1_000), heartbeat(2, 3, 2));
+        for (MessageFrame frame : frames) {
             wire.feedByteByByte(encoded(frame));
         }
         assertEquals(frames, wire.received);
@@ -83,19 +84,21 @@ class InboundConnectionTest {
 
     @Test
     void framesOfOneReadReachTheReceiverInOneCall() {
-        List<List<Frame>> calls = new ArrayList<>();
+        List<List<MessageFrame>> calls = new ArrayList<>();
         Wire wire = new Wire(new Transport.Receiver() {
             @Override
-            public void receive(Frame frame) {
+            public void receive(Frame opaque) {
+                var frame = (MessageFrame) opaque;
                 calls.add(List.of(frame));
             }
 
             @Override
-            public void receive(List<Frame> frames) {
+            public void receive(List<Frame> opaque) {
+                List<MessageFrame> frames = MessageFrame.listOf(opaque);
                 calls.add(frames);
             }
         });
-        List<Frame> three = List.of(heartbeat(2, 3, 1), accept(2, 3, 1_000), heartbeat(2, 3, 2));
+        List<MessageFrame> three = List.of(heartbeat(2, 3, 1), accept(2, 3, 1_000), heartbeat(2, 3, 2));
         byte[] bytes = concat(encoded(three.get(0)), encoded(three.get(1)), encoded(three.get(2)));
         wire.feed(concat(hello(greeting(2, 3)), bytes));
         wire.feed(bytes);
@@ -206,14 +209,14 @@ class InboundConnectionTest {
     @Test
     void frameOfAnotherSenderClosesTheConnection() {
         MemberId wiped = new MemberId(N2, new Incarnation(5));
-        Frame genuine = heartbeat(2, 3, 1);
-        List<Frame> forged = List.of(
+        MessageFrame genuine = heartbeat(2, 3, 1);
+        List<MessageFrame> forged = List.of(
                 heartbeat(3, 3, 1),
                 heartbeat(2, 2, 1),
                 heartbeat(2, 4, 1),
-                new Frame(genuine.founding(), 0, wiped, 3, genuine.message()),
-                new Frame(genuine.founding(), 1, member(2), 3, genuine.message()));
-        for (Frame frame : forged) {
+                new MessageFrame(genuine.founding(), 0, wiped, 3, genuine.message()),
+                new MessageFrame(genuine.founding(), 1, member(2), 3, genuine.message()));
+        for (MessageFrame frame : forged) {
             Wire wire = new Wire();
             wire.feed(hello(greeting(2, 3)));
             wire.feed(concat(encoded(genuine), encoded(frame), encoded(genuine)));
@@ -230,7 +233,7 @@ class InboundConnectionTest {
     @Test
     void frameOfAnotherFoundingIsDelivered() {
         Wire wire = new Wire();
-        Frame other = new Frame(
+        MessageFrame other = new MessageFrame(
                 new FoundingId(66, 66), 0, member(2), 3, heartbeat(2, 3, 1).message());
         wire.feed(concat(hello(greeting(2, 3)), encoded(other)));
         assertEquals(List.of(other), wire.received);
@@ -328,7 +331,7 @@ class InboundConnectionTest {
     @Test
     void aFrameOfExactlyTheLimitIsTaken() {
         int overhead = encoded(accept(2, 3, 0)).length;
-        Frame largest = accept(2, 3, FRAME_BYTES_MAX - overhead);
+        MessageFrame largest = accept(2, 3, FRAME_BYTES_MAX - overhead);
         Wire wire = new Wire();
         wire.feed(concat(hello(greeting(2, 3)), encoded(largest)));
         assertEquals(List.of(largest), wire.received);

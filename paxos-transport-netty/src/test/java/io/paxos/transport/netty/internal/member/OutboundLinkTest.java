@@ -25,7 +25,8 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.ReferenceCountUtil;
 import io.paxos.internal.message.FrameFormat;
-import io.paxos.message.Frame;
+import io.paxos.internal.message.MessageFrame;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.internal.connect.SharedLoops;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
@@ -72,7 +73,7 @@ class OutboundLinkTest {
         return SharedLoops.unwrap(node.eventLoopGroup()).next();
     }
 
-    private void print(Frame frame) {
+    private void print(MessageFrame frame) {
         node.send(N2, frame);
         node.flush();
     }
@@ -123,7 +124,7 @@ class OutboundLinkTest {
             socket.connect(listening.getLocalSocketAddress()).sync();
             loop.submit(() -> link.onConnected(socket, Fixtures.greeting(2, 1), TimeUnit.MILLISECONDS.toNanos(100)))
                     .sync();
-            Frame values = Fixtures.accept(1, 1, 60_000);
+            MessageFrame values = Fixtures.accept(1, 1, 60_000);
 
             until("the buffer grows", () -> {
                 for (int i = 0; i < 64; i++) {
@@ -180,7 +181,7 @@ class OutboundLinkTest {
         linkLoop()
                 .submit(() -> {
                     print(heartbeat(1, 1, 1));
-                    assertEquals(1, node.counters().framesSent());
+                    assertEquals(1, NettyExtensions.of(node).counters().framesSent());
                 })
                 .get(30, TimeUnit.SECONDS);
     }
@@ -209,14 +210,14 @@ class OutboundLinkTest {
 
     @Test
     void transportLendsOnlyItsOwnThreads() {
-        assertTrue(node.lendsThreads());
+        assertTrue(TransportExtensions.of(node).lendsThreads());
         EventLoopGroup given = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         NettyTransport guest = NettyTransport.builder()
                 .bind("127.0.0.1", 0)
                 .peer(N1, "127.0.0.1", 1)
                 .eventLoopGroup(given)
                 .build();
-        assertFalse(guest.lendsThreads());
+        assertFalse(TransportExtensions.of(guest).lendsThreads());
         given.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

@@ -17,8 +17,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.message.SampleMessages;
-import io.paxos.message.Frame;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.NettyTransport;
@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-/** Frame versions, probes, keepalive and hosts with several addresses, over loopback. */
+/** MessageFrame versions, probes, keepalive and hosts with several addresses, over loopback. */
 @Timeout(60)
 class PeerConnectionTest {
 
@@ -60,12 +60,12 @@ class PeerConnectionTest {
             connect(node);
             assertEquals(common, node.frameVersion(N2));
             for (Message message : SampleMessages.all()) {
-                Frame frame = new Frame(FoundingId.NONE, 0, member(1), 1, message);
+                MessageFrame frame = new MessageFrame(FoundingId.NONE, 0, member(1), 1, message);
                 node.send(N2, frame);
                 node.flush();
                 assertArrayEquals(encoded(frame), readAfterProbes(peer.connection(), encoded(frame).length));
             }
-            assertEquals(0, node.counters().framesDropped());
+            assertEquals(0, NettyExtensions.of(node).counters().framesDropped());
         }
     }
 
@@ -76,7 +76,7 @@ class PeerConnectionTest {
             node.start(introduction(1, 1), frame -> {});
 
             until("a second attempt", () -> peer.hellos() >= 2);
-            assertEquals(0, node.counters().connectionsOpened());
+            assertEquals(0, NettyExtensions.of(node).counters().connectionsOpened());
         }
     }
 

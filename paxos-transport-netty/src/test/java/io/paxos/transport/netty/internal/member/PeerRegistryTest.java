@@ -20,7 +20,6 @@ import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
-import io.paxos.transport.netty.ConnectionSecurity;
 import io.paxos.transport.netty.internal.member.ControlFrame.Reason;
 import io.paxos.transport.netty.internal.member.ControlFrame.Refusal;
 import org.junit.jupiter.api.Test;

@@ -27,10 +27,10 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.internal.base.HeldPieces;
 import io.paxos.internal.message.Message.SnapshotPiece;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.PieceMemory;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
-import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -51,9 +51,9 @@ class PiecePoolTest {
         new SplittableRandom(1).nextBytes(BYTES);
     }
 
-    private final List<Frame> received = new ArrayList<>();
-    private Consumer<Frame> receiver = received::add;
-    private final Wire wire = new Wire(frame -> receiver.accept(frame));
+    private final List<MessageFrame> received = new ArrayList<>();
+    private Consumer<MessageFrame> receiver = received::add;
+    private final Wire wire = new Wire(frame -> receiver.accept((MessageFrame) frame));
     private final PiecePool pool = wire.local.pieces();
     private final EmbeddedChannel socket = new EmbeddedChannel();
     private final OutboundLink link = new OutboundLink(wire.local, N2, socket.eventLoop(), work -> {});
@@ -78,15 +78,15 @@ class PiecePoolTest {
         all.release();
     }
 
-    private static Frame frameOf(Value piece) {
+    private static MessageFrame frameOf(Value piece) {
         var message = new SnapshotPiece(1, new SnapshotId(9, 1L << 30, 5), 7, piece);
-        return new Frame(new FoundingId(7, 8), 0, Fixtures.member(2), 3, message);
+        return new MessageFrame(new FoundingId(7, 8), 0, Fixtures.member(2), 3, message);
     }
 
-    private Frame offerBorrowedPiece() {
+    private MessageFrame offerBorrowedPiece() {
         PieceMemory memory = pool.allocate(BYTES.length);
         memory.bytes().put(BYTES);
-        Frame frame = frameOf(Value.borrow(memory));
+        MessageFrame frame = frameOf(Value.borrow(memory));
         link.offer(frame);
         memory.release();
         return frame;
@@ -133,7 +133,7 @@ class PiecePoolTest {
 
     @Test
     void aConnectionThatLacksMemoryEndsTheLendingWithOneWarning() {
-        var other = new Wire(received::add);
+        var other = new Wire(arriving -> received.add((MessageFrame) arriving));
         var lender = other.local.pieces().lendPieces();
         Logger logger = (Logger) LoggerFactory.getLogger(PiecePool.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -160,7 +160,7 @@ class PiecePoolTest {
 
     @Test
     void aFrameIsCollectedOnTheHeapAfterAShortage() {
-        var other = new Wire(received::add);
+        var other = new Wire(arriving -> received.add((MessageFrame) arriving));
         other.feed(hello(greeting(2, 3)));
         other.local.pieces().onFailure(new OutOfMemoryError("planted"));
         byte[] frame = encoded(frameOf(Value.of(BYTES)));
@@ -206,7 +206,7 @@ class PiecePoolTest {
 
     @Test
     void aReceiverThatHasNotAskedToBorrowMayKeepItsPieces() {
-        var other = new Wire(received::add);
+        var other = new Wire(arriving -> received.add((MessageFrame) arriving));
         other.feed(hello(greeting(2, 3)));
         other.feed(encoded(frameOf(Value.of(BYTES))));
         other.finish();
@@ -292,7 +292,7 @@ class PiecePoolTest {
 
     @Test
     void aReleasedPieceIsNotSentAgain() {
-        Frame kept = offerBorrowedPiece();
+        MessageFrame kept = offerBorrowedPiece();
         link.flush();
         link.offer(kept);
         assertEquals(1, framesDropped());

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.paxos.message.Frame;
+import io.paxos.internal.message.MessageFrame;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.guard.RecordingAllocator;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /** The accepting end of a connection to n1, without sockets: bytes in, bytes and frames out. */
 final class Wire {
-    final List<Frame> received = new ArrayList<>();
+    final List<MessageFrame> received = new ArrayList<>();
     final RecordingAllocator allocator = new RecordingAllocator();
     final TransportContext local;
     final EmbeddedChannel channel;
@@ -31,7 +31,8 @@ final class Wire {
     /** Passes frames to {@code receiver}, or collects them in {@link #received} if it is null. */
     Wire(Transport.Receiver receiver) {
         RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(Wire.class), System::nanoTime);
-        local = Fixtures.local(receiver == null ? received::add : receiver, warnings);
+        local = Fixtures.local(
+                receiver == null ? arriving -> received.add((MessageFrame) arriving) : receiver, warnings);
         channel = connect();
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty;
+package io.paxos.transport.netty.internal.member;
 
 /** The protection of the open connections between this node and one peer. Each direction has its own connection. */
 public enum ConnectionSecurity {
@@ -13,7 +13,7 @@ public enum ConnectionSecurity {
     TLS;
 
     /** Combines the states of the two directions. */
-    ConnectionSecurity combineWith(ConnectionSecurity other) {
+    public ConnectionSecurity combineWith(ConnectionSecurity other) {
         return this == NOT_CONNECTED || other == PLAIN ? other : this;
     }
 }

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty;
+package io.paxos.transport.netty.internal.tls;
 
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.TlsFiles;
 import io.paxos.transport.netty.internal.connect.FailureText;
-import io.paxos.transport.netty.internal.tls.CertificateEncoder;
-import io.paxos.transport.netty.internal.tls.CertificateNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +70,8 @@ public final class DevelopmentCa {
     }
 
     /** @param names the certificate's subject alternative names: URIs, IP addresses and DNS names */
-    TlsFiles issue(Path directory, String subject, List<String> names, Instant from, Instant until) throws IOException {
+    public TlsFiles issue(Path directory, String subject, List<String> names, Instant from, Instant until)
+            throws IOException {
         Files.createDirectories(directory);
         try {
             KeyPair memberKeys = newKeys();

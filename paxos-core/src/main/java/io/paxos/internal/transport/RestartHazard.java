@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport;
+package io.paxos.internal.transport;
 
 /** A problem that a running node tolerates, but that would take effect at its next start. */
 public enum RestartHazard {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty.internal.tls;
+package io.paxos.transport.netty;
 
 import java.io.IOException;
 import java.security.PrivateKey;
@@ -7,7 +7,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Provides the certificate, the key and the CAs of one port. Each reload reads them again. */
+/**
+ * Provides the certificate, the key and the CAs of one port, if they are no files. A thread of the library reads them
+ * again at each reload.
+ */
 public interface CredentialSource {
     /**
      * What a source currently holds.

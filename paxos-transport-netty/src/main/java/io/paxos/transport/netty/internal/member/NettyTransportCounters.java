@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.transport.netty;
+package io.paxos.transport.netty.internal.member;
+
+import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.NettyTransportBuilder;
 
 /**
  * The counters of a {@link NettyTransport} since it was built. They never decrease.

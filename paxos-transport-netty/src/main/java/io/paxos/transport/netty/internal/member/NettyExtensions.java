@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.internal.member;
+
+import io.paxos.internal.transport.TransportExtensions;
+import io.paxos.model.NodeId;
+import io.paxos.transport.Transport;
+
+/** The extensions of the Netty transport. */
+public interface NettyExtensions extends TransportExtensions {
+
+    /** @param transport the Netty transport, or a wrapper of it */
+    static NettyExtensions of(Transport transport) {
+        return (NettyExtensions) transport.extensions();
+    }
+
+    /** Returns whether the open connections to and from a peer use TLS. */
+    ConnectionSecurity security(NodeId peer);
+
+    NettyTransportCounters counters();
+}
