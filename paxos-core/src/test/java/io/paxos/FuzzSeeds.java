@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import io.paxos.build.Repository;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Loads saved fuzzing inputs from {@code src/test/resources/fuzz/NAME.hex} of the module under test. Each line holds
@@ -27,9 +25,14 @@ public final class FuzzSeeds {
 
     /** Returns the inputs of the named file. Throws if the file is missing or has no input. */
     public static List<byte[]> of(String name) throws IOException {
-        Path file = Repository.CORE.resolve("src/test/resources/fuzz/" + name + ".hex");
-        try (Stream<String> lines = Files.lines(file)) {
-            List<byte[]> seeds = lines.map(line -> line.replaceFirst("#.*", "").strip())
+        String file = "/fuzz/" + name + ".hex";
+        try (InputStream in = FuzzSeeds.class.getResourceAsStream(file)) {
+            if (in == null) {
+                throw new IOException(file + " is not on the class path");
+            }
+            List<byte[]> seeds = new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(line -> line.replaceFirst("#.*", "").strip())
                     .filter(line -> !line.isEmpty())
                     .map(HexFormat.of()::parseHex)
                     .toList();

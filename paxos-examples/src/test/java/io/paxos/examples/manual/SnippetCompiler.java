@@ -19,7 +19,8 @@ import javax.tools.ToolProvider;
 
 /** Compiles Java code of the manual. */
 final class SnippetCompiler {
-    private static final String LIBRARY = "paxos-[^/]*/target/classes|(paxos|netty|slf4j-api)-[^/]*(?<!tests)\\.jar";
+    private static final String LIBRARY =
+            "paxos-[^/]*(/simulation)?/target/classes|(paxos|netty|slf4j-api)-[^/]*(?<!tests)\\.jar";
 
     /** Only the library and its dependencies, as in the reader's project. */
     static final String CLASS_PATH = classPath(".*/(" + LIBRARY + ")");
