@@ -107,7 +107,10 @@ class HealthCoverageTest {
                 }
             }
         }
-        found.addAll(methodsOfTransportModule());
+        for (String method : methodsOfTransportModule()) {
+            String all = method.substring(0, method.indexOf('.')) + ".*";
+            found.add(listed.contains(all) ? all : method);
+        }
         assertListed("application-calls.txt", List.copyOf(found));
     }
 

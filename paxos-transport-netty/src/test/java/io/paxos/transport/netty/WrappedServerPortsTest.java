@@ -2,6 +2,7 @@
 package io.paxos.transport.netty;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,8 @@ import io.paxos.testing.TestHostCluster;
 import io.paxos.transport.netty.admin.AdminServer;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.typed.Codec;
+import io.paxos.typed.Codecs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -42,6 +45,22 @@ class WrappedServerPortsTest {
                 .toURL()
                 .openStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void aTypedViewCallsAWrappedClient() throws IOException {
+        try (var cluster = echoingNode();
+                var endpoint = NettyClientEndpoint.on("127.0.0.1", 0)
+                        .gateway(cluster.leader().clients())
+                        .start();
+                var client = PaxosClient.builder()
+                        .address("127.0.0.1", endpoint.localAddress().getPort())
+                        .connect()) {
+            PaxosClient wrapper = Wrappers.recording(PaxosClient.class, client, calls);
+
+            assertEquals("a", Codecs.of(Codec.STRING, Codec.STRING).on(wrapper).submitAndWait("a", TIMEOUT));
+            assertTrue(calls.stream().anyMatch(name -> name.startsWith("submit")), calls::toString);
         }
     }
 

@@ -78,10 +78,9 @@ public record HostClientGateway(RunningHost<?> host) implements GroupGateways {
 
     @Override
     public void advertiseClientAddress(String address) {
-        String member = TransportExtensions.of(host.runtime
-                .placementNode()
-                .configuration()
-                .transport()).advertisedAddress()
+        String member = TransportExtensions.of(
+                        host.runtime.placementNode().configuration().transport())
+                .advertisedAddress()
                 .orElse("");
         String resolved =
                 WildcardHosts.resolve(new NodeAddress(member, address)).client();

@@ -263,8 +263,8 @@ final class NodeAssembly {
             TransportExtensions.of(components.transport()).joining();
         }
         components.transport().start(new Introduction(settings.cluster(), recovered.self(), recovered.boot()), inbox);
-        TransportExtensions.of(components
-                .transport()).advertisedAddress()
+        TransportExtensions.of(components.transport())
+                .advertisedAddress()
                 .ifPresent(address -> clients.advertise(new NodeAddress(address, "")));
         threads.get(ThreadRole.JOURNAL).start();
         threads.get(ThreadRole.APPLY).start();

@@ -8,58 +8,21 @@ import io.paxos.NodeClosedException;
 import io.paxos.Outcome;
 import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
-import io.paxos.ReadRefusal;
 import io.paxos.ReadResult;
 import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
 import io.paxos.UnknownOutcomeException;
-import io.paxos.internal.base.jvm.Futures;
-import io.paxos.internal.facade.PublicOutcomes;
-import io.paxos.internal.facade.ReleaseQuery;
-import io.paxos.internal.facade.Timeouts;
-import io.paxos.internal.facade.TransactionBuilder;
-import io.paxos.internal.model.CommitTimes;
-import io.paxos.internal.node.callback.CallbackDispatcher;
-import io.paxos.internal.node.callback.HeapBudget;
-import io.paxos.internal.node.client.ClientRefusals;
-import io.paxos.internal.node.client.OutcomeQuery;
+import io.paxos.Watch;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.transaction.Transaction;
-import io.paxos.transport.netty.internal.client.Call;
-import io.paxos.transport.netty.internal.client.ClientLoop;
-import io.paxos.transport.netty.internal.client.ClientSettings;
-import io.paxos.transport.netty.internal.client.CommandCompletion;
-import io.paxos.transport.netty.internal.client.InFlightLimiter;
-import io.paxos.transport.netty.internal.client.PendingRead;
-import io.paxos.transport.netty.internal.client.ReadFailures;
-import io.paxos.transport.netty.internal.client.ReadyWaiter;
-import io.paxos.transport.netty.internal.client.ReleaseGate;
-import io.paxos.transport.netty.internal.client.RemoteLogReader;
-import io.paxos.transport.netty.internal.client.RemoteWatch;
-import io.paxos.transport.netty.internal.client.RouteQuery;
-import io.paxos.transport.netty.internal.client.route.CallTarget;
-import io.paxos.transport.netty.internal.client.route.ClientViews;
-import io.paxos.transport.netty.internal.client.route.KeyFunctions;
-import io.paxos.transport.netty.internal.client.route.RouteTable;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client of a replicated log in other processes.
@@ -89,58 +52,10 @@ import org.slf4j.LoggerFactory;
  * {@link PaxosClientBuilder#executor}. Their callbacks may block, and may call the client. A timeout outside the range
  * of 1 ms to 1 day causes an {@link IllegalArgumentException}.
  */
-public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosClient.class);
-
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-
-    private static final Outcome TOO_MANY_COMMANDS = new Outcome.Refused(
-            Outcome.Reason.OVERLOADED,
-            "the client has reached inFlightCommandsMax or inFlightBytesMax; wait for earlier commands."
-                    + " The commands for all groups together may take a quarter of the heap (-Xmx)");
-
-    private final ClientSettings settings;
-    private final Duration defaultTimeout;
-    private final ClientLoop loop;
-    private final CallTarget target;
-    private final ClientViews views;
-    private final AtomicReference<RemoteLogReader> reader;
-
-    /** The release that each command of this view needs at least. */
-    private final int releaseMin;
-
-    PaxosClient(ClientSettings settings) {
-        this(settings, new ClientLoop(settings), CallTarget.ONLY_LOG, null);
-        loop.start();
-    }
-
-    /** @param views null for the client that the builder creates */
-    private PaxosClient(ClientSettings settings, ClientLoop loop, CallTarget target, @Nullable ClientViews views) {
-        this.settings = settings;
-        this.defaultTimeout = Duration.ofMillis(settings.timeoutMillis());
-        this.loop = loop;
-        this.target = target;
-        this.views = views != null ? views : new ClientViews(this::newView);
-        this.reader = new AtomicReference<>(new RemoteLogReader(loop, target));
-        this.releaseMin = 0;
-    }
-
-    private PaxosClient(PaxosClient original, int releaseMin) {
-        this.settings = original.settings;
-        this.defaultTimeout = original.defaultTimeout;
-        this.loop = original.loop;
-        this.target = original.target;
-        this.views = original.views;
-        this.reader = original.reader;
-        this.releaseMin = releaseMin;
-    }
-
-    private PaxosClient newView(CallTarget viewTarget) {
-        return new PaxosClient(settings, loop, viewTarget, views);
-    }
+public interface PaxosClient extends ReplicatedLog, ReplicatedGroups, AutoCloseable {
 
     /** Returns a builder for a client. */
-    public static PaxosClientBuilder builder() {
+    static PaxosClientBuilder builder() {
         return new PaxosClientBuilder();
     }
 
@@ -153,15 +68,11 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * <p>Its commands, queries and watches follow the key through a split. Commands of one hash slot keep their order.
      */
     @Override
-    public PaxosClient forKey(byte[] key) {
-        return views.ofHashSlot(HashSlots.of(key));
-    }
+    PaxosClient forKey(byte[] key);
 
     /** Same as {@link #forKey(byte[])}, for the key's UTF-8 bytes. */
     @Override
-    public PaxosClient forKey(String key) {
-        return views.ofHashSlot(HashSlots.of(key));
-    }
+    PaxosClient forKey(String key);
 
     /**
      * Returns a client for one group of a {@link io.paxos.PaxosHost}'s cluster. Never blocks. The result shares this
@@ -175,9 +86,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * @param group from 1 to 1,000,000
      */
     @Override
-    public PaxosClient log(int group) {
-        return views.ofGroup(group);
-    }
+    PaxosClient log(int group);
 
     /**
      * Lists the groups, as {@link ReplicatedGroups#groupNumbers} describes. Every login may call this.
@@ -186,14 +95,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      *     one log, it fails with a {@link RemoteReadException} that is not transient
      */
     @Override
-    public CompletableFuture<List<Integer>> groupNumbers() {
-        return queryRoutes(true, RouteTable::groupNumbers);
-    }
-
-    @Override
-    public CompletableFuture<Map<Integer, Integer>> groupRoots() {
-        return queryRoutes(true, RouteTable::groupRoots);
-    }
+    CompletableFuture<List<Integer>> groupNumbers();
 
     /**
      * Returns the number of the group that owns the key. Only a split changes the answer, so it needs no quorum.
@@ -201,15 +103,10 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      *
      * @return fails like {@link #groupNumbers}, and also permanently if no group owns keys
      */
-    public CompletableFuture<Integer> groupOf(byte[] key) {
-        int hashSlot = HashSlots.of(key);
-        return queryRoutes(false, table -> table.requireOwnerOf(hashSlot));
-    }
+    CompletableFuture<Integer> groupOf(byte[] key);
 
     /** Same as {@link #groupOf(byte[])}, for the key's UTF-8 bytes. */
-    public CompletableFuture<Integer> groupOf(String key) {
-        return groupOf(key.getBytes(StandardCharsets.UTF_8));
-    }
+    CompletableFuture<Integer> groupOf(String key);
 
     /**
      * Begins a transaction. {@link Transaction#add(byte[])} needs {@link PaxosClientBuilder#keys(Function)}. The login
@@ -219,38 +116,13 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * open transactions of all groups together. {@link #close} waits for the submitted ones, and repeats none.
      */
     @Override
-    public Transaction transaction() {
-        return new TransactionBuilder(loop.transactions());
-    }
-
-    @Override
-    public Instant presentTime() {
-        return CommitTimes.toInstant(settings.time().presentMicros());
-    }
-
-    private <T> CompletableFuture<T> queryRoutes(boolean needsConfirmation, Function<RouteTable, T> answer) {
-        InFlightLimiter limiter = loop.limiter(CallTarget.ONLY_LOG);
-        if (loop.isSaturated() || !limiter.reserveRead()) {
-            return CompletableFuture.failedFuture(loop.tooManyReads());
-        }
-        CompletableFuture<T> future = new CompletableFuture<>();
-        long deadlineMillis = settings.nowMillis() + settings.timeoutMillis();
-        loop.submit(CallTarget.ONLY_LOG, limiter, new RouteQuery<>(needsConfirmation, answer, deadlineMillis, future));
-        return future;
-    }
-
-    private CallTarget targetOf(byte[] request, boolean isQuery) {
-        KeyFunctions keys = settings.keys();
-        return keys == null || !(target instanceof CallTarget.OnlyLog) ? target : keys.targetOf(request, isQuery);
-    }
+    Transaction transaction();
 
     // ---- commands ---------------------------------------------------------------------------------------------------
 
     /** Same as {@link #execute(byte[], Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
     @Override
-    public CompletableFuture<Outcome> execute(byte[] command) {
-        return execute(command, defaultTimeout);
-    }
+    CompletableFuture<Outcome> execute(byte[] command);
 
     /**
      * Submits a command, and returns its outcome. Never blocks.
@@ -277,20 +149,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * @return never completes exceptionally. Cancelling it does not withdraw the command
      */
     @Override
-    public CompletableFuture<Outcome> execute(byte[] command, Duration timeout) {
-        long timeoutMillis = Timeouts.millisOf(timeout);
-        Outcome refusal = immediateRefusal(command);
-        if (refusal != null) {
-            return CompletableFuture.completedFuture(loop.outcomes().count(refusal));
-        }
-        int release = releaseOf(command);
-        CallTarget log = targetOf(command, false);
-        InFlightLimiter limiter = loop.limiter(log);
-        if (!limiter.reserveCommand(command.length)) {
-            return CompletableFuture.completedFuture(loop.outcomes().count(TOO_MANY_COMMANDS));
-        }
-        return enqueue(log, limiter, command, release, settings.nowMillis() + timeoutMillis);
-    }
+    CompletableFuture<Outcome> execute(byte[] command, Duration timeout);
 
     /**
      * Submits a command, and waits for its outcome. If too many commands are in flight, it first waits for capacity.
@@ -298,57 +157,11 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * @throws InterruptedException if the caller was interrupted. The command may still take effect
      */
     @Override
-    public Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException {
-        long deadlineMillis = settings.nowMillis() + Timeouts.millisOf(timeout);
-        Outcome refusal = immediateRefusal(command);
-        if (refusal != null) {
-            return loop.outcomes().count(refusal);
-        }
-        loop.prepareToWait();
-        int release = releaseOf(command);
-        CallTarget log = targetOf(command, false);
-        InFlightLimiter limiter = loop.limiter(log);
-        if (!limiter.reserveCommand(command.length, timeout.toNanos())) {
-            return loop.outcomes().count(TOO_MANY_COMMANDS);
-        }
-        try {
-            return enqueue(log, limiter, command, release, deadlineMillis).get();
-        } catch (ExecutionException impossible) {
-            throw new IllegalStateException("the future of a command failed unexpectedly", impossible);
-        }
-    }
-
-    @Override
-    public ReplicatedLog requiringRelease(int release) {
-        return new PaxosClient(this, release);
-    }
-
-    private int releaseOf(byte[] command) {
-        return Math.max(releaseMin, settings.requiredRelease().applyAsInt(command));
-    }
-
-    private CompletableFuture<Outcome> enqueue(
-            CallTarget log, InFlightLimiter limiter, byte[] command, int release, long deadlineMillis) {
-        CommandCompletion completion = loop.newCompletion(limiter, command.length);
-        var submission = new Call.Submission(command.clone(), deadlineMillis, completion);
-        submission.setCondition(release > 1 ? new ReleaseGate.Requirement(release) : null);
-        loop.submit(log, limiter, submission);
-        return completion.future();
-    }
-
-    private @Nullable Outcome immediateRefusal(byte[] command) {
-        if (settings.refusesLargerCommands() && command.length > settings.commandBytesMax()) {
-            return PublicOutcomes.of(
-                    ClientRefusals.tooLarge(command.length, settings.commandBytesMax(), "inFlightBytesMax"), null);
-        }
-        return loop.isSaturated() ? new Outcome.Refused(Outcome.Reason.OVERLOADED, loop.describeSaturation()) : null;
-    }
+    Outcome executeAndWait(byte[] command, Duration timeout) throws InterruptedException;
 
     /** Same as {@link #submit(byte[], Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
     @Override
-    public CompletableFuture<byte[]> submit(byte[] command) {
-        return submit(command, defaultTimeout);
-    }
+    CompletableFuture<byte[]> submit(byte[] command);
 
     /**
      * Same as {@link #execute(byte[], Duration)}, but returns only the state machine's result. The documentation of
@@ -357,15 +170,11 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * @return fails with a {@link PaxosException} for every outcome except {@link Outcome.Done}
      */
     @Override
-    public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-        return Futures.map(execute(command, timeout), Outcome::resultOrThrow);
-    }
+    CompletableFuture<byte[]> submit(byte[] command, Duration timeout);
 
     /** Same as {@link #submitAll(List, Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
     @Override
-    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands) {
-        return submitAll(commands, defaultTimeout);
-    }
+    List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands);
 
     /**
      * Submits the commands in order, each like {@link #submit(byte[], Duration)}. This is no transaction: each command
@@ -374,13 +183,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * @return one future for each command, in the same order
      */
     @Override
-    public List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout) {
-        Timeouts.require("timeout", timeout);
-        // The copy rejects a null before any command is submitted.
-        return List.copyOf(commands).stream()
-                .map(command -> submit(command, timeout))
-                .toList();
-    }
+    List<CompletableFuture<byte[]>> submitAll(List<byte[]> commands, Duration timeout);
 
     /**
      * Same as {@link #executeAndWait}, but returns only the state machine's result.
@@ -389,9 +192,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      *     {@link UnknownOutcomeException}, and keeps its interrupt status
      */
     @Override
-    public byte[] submitAndWait(byte[] command, Duration timeout) {
-        return PublicOutcomes.awaitResult(this, command, timeout);
-    }
+    byte[] submitAndWait(byte[] command, Duration timeout);
 
     /**
      * Asks for the outcome of a command that this client reported as unknown. The client keeps sending such commands,
@@ -401,34 +202,13 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * @return never completes exceptionally. It is {@link Outcome.Unknown} again if the client learns nothing in time
      */
     @Override
-    public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
-        Objects.requireNonNull(token, "token");
-        long timeoutMillis = Timeouts.millisOf(timeout);
-        InFlightLimiter limiter = loop.limiter(target);
-        if (loop.isSaturated() || !limiter.reserveCommand(0)) {
-            String detail = "the client has too many requests in flight; ask again later";
-            return CompletableFuture.completedFuture(new Outcome.Unknown(Optional.of(token), detail));
-        }
-        CommandCompletion completion = loop.newLookup(limiter);
-        long deadlineMillis = settings.nowMillis() + timeoutMillis;
-        var query = new OutcomeQuery(token.session(), token.boot(), token.sequence(), deadlineMillis, completion);
-        // The token's session identifies its group, so any hash slot serves.
-        boolean hasKeys = settings.keys() != null && target instanceof CallTarget.OnlyLog;
-        loop.submit(hasKeys ? new CallTarget.HashSlot(0) : target, limiter, new Call.Lookup(query));
-        return completion.future();
-    }
-
-    private void submitUnlimited(CallTarget log, Call request) {
-        loop.submit(log, loop.limiter(log), request);
-    }
+    CompletableFuture<Outcome> ask(CommandToken token, Duration timeout);
 
     // ---- reads ------------------------------------------------------------------------------------------------------
 
     /** Same as {@link #query(ReadLevel, byte[], Duration)}, with the configured {@link PaxosClientBuilder#timeout}. */
     @Override
-    public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query) {
-        return query(level, query, defaultTimeout);
-    }
+    CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query);
 
     /**
      * Queries the state machine of a node, without writing to the log. A query can overtake commands in flight. To see
@@ -439,17 +219,7 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * @return fails with a {@link RemoteReadException} if there is no answer
      */
     @Override
-    public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
-        Objects.requireNonNull(level, "level");
-        Objects.requireNonNull(query, "query");
-        long timeoutMillis = Timeouts.millisOf(timeout);
-        CallTarget log = targetOf(query, true);
-        InFlightLimiter limiter = loop.limiter(log);
-        if (loop.isSaturated() || !limiter.reserveRead()) {
-            return CompletableFuture.failedFuture(loop.tooManyReads());
-        }
-        return enqueueRead(log, limiter, level, query, settings.nowMillis() + timeoutMillis);
-    }
+    CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout);
 
     /**
      * Queries the state machine, and waits for the answer. If too many reads are in flight, it first waits for
@@ -459,34 +229,12 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * @throws InterruptedException if the caller was interrupted
      */
     @Override
-    public ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout)
-            throws InterruptedException {
-        Objects.requireNonNull(level, "level");
-        Objects.requireNonNull(query, "query");
-        long deadlineMillis = settings.nowMillis() + Timeouts.millisOf(timeout);
-        if (loop.isSaturated()) {
-            throw loop.tooManyReads();
-        }
-        loop.prepareToWait();
-        CallTarget log = targetOf(query, true);
-        InFlightLimiter limiter = loop.limiter(log);
-        if (!limiter.reserveRead(timeout.toNanos())) {
-            throw loop.tooManyReads();
-        }
-        try {
-            return enqueueRead(log, limiter, level, query, deadlineMillis).get();
-        } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof PaxosException refused) {
-                throw refused;
-            }
-            throw new IllegalStateException("the future of a read failed unexpectedly", failed);
-        }
-    }
+    ReadResult<byte[]> queryAndWait(ReadLevel level, byte[] query, Duration timeout) throws InterruptedException;
 
     /**
      * Calls the listener with the current answer to a query, and again whenever the answer changes. Never blocks.
      * <pre>{@code
-     * QueryWatch watch = client.watch(query, result -> show(result.value()));
+     * Watch watch = client.watch(query, result -> show(result.value()));
      * }</pre>
      *
      * <p>{@link ReplicatedLog#watch} describes the answers. The watch continues after reconnects and leader changes.
@@ -496,18 +244,10 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      *
      * @param query for {@link io.paxos.StateMachine#query}; copied before the method returns
      * @param listener runs on the {@link PaxosClientBuilder#executor}, one call at a time, and may block
-     * @return the handle that closes the watch, and reports its failure
+     * @return the handle that closes the watch. It fails with a {@link RemoteReadException} if the query throws
      */
     @Override
-    public QueryWatch watch(byte[] query, Consumer<ReadResult<byte[]>> listener) {
-        CallTarget log = targetOf(query, true);
-        Consumer<RemoteWatch> report = changed -> submitUnlimited(log, new Call.WatchUpdate(changed));
-        RemoteWatch watch = new RemoteWatch(query.clone(), Objects.requireNonNull(listener, "listener"), report);
-        if (watch.admit()) {
-            report.accept(watch);
-        }
-        return new QueryWatch(watch);
-    }
+    Watch watch(byte[] query, Consumer<ReadResult<byte[]>> listener);
 
     /**
      * Returns the reader of the log. The endpoints need {@link NettyClientEndpointBuilder#logReads}. If no node serves
@@ -525,46 +265,14 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * Further reads alternate with them, and can see an entry some seconds late.
      */
     @Override
-    public LogReader reader() {
-        return reader.updateAndGet(current -> current.isOutdated() ? new RemoteLogReader(loop, target) : current);
-    }
+    LogReader reader();
 
     /** Reads the lowest agreed release of all groups. The view of a group or a key reads that of its own group. */
     @Override
-    public CompletableFuture<Integer> agreedRelease() {
-        if (!(target instanceof CallTarget.OnlyLog)) {
-            return ReleaseQuery.ofLog(this::query);
-        }
-        // A cluster with one log refuses to list groups. The view of a hash slot reaches that log.
-        return groupNumbers()
-                .handle((numbers, failure) -> {
-                    if (failure == null || (failure instanceof RemoteReadException refused && !refused.isTransient())) {
-                        return Optional.ofNullable(numbers);
-                    }
-                    throw new CompletionException(failure);
-                })
-                .thenCompose(numbers -> numbers.isPresent()
-                        ? ReleaseQuery.lowestOf(group -> log(group)::query, numbers.get())
-                        : ReleaseQuery.ofLog(views.ofHashSlot(0)::query));
-    }
+    CompletableFuture<Integer> agreedRelease();
 
     @Override
-    public boolean awaitRelease(int release, Duration timeout) throws InterruptedException {
-        loop.prepareToWait();
-        return ReleaseQuery.await(this::agreedRelease, release, timeout);
-    }
-
-    private CompletableFuture<ReadResult<byte[]>> enqueueRead(
-            CallTarget log, InFlightLimiter limiter, ReadLevel level, byte[] query, long deadlineMillis) {
-        CompletableFuture<ReadResult<byte[]>> future = new CompletableFuture<>();
-        if (!loop.tryHoldQuery(query.length, future)) {
-            limiter.releaseRead();
-            return CompletableFuture.failedFuture(
-                    ReadFailures.failed(ReadRefusal.OVERLOADED, HeapBudget.QUERIES.describeRefusal()));
-        }
-        loop.submit(log, limiter, new PendingRead(level, query.clone(), deadlineMillis, future));
-        return future;
-    }
+    boolean awaitRelease(int release, Duration timeout) throws InterruptedException;
 
     // ---- status and lifecycle ---------------------------------------------------------------------------------------
 
@@ -580,33 +288,21 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      * @throws NodeClosedException if the client is closed
      */
     @Override
-    public void awaitReady(Duration timeout) {
-        ReadyWaiter waiter =
-                new ReadyWaiter(settings.nowMillis() + Timeouts.millisOf(timeout), new CompletableFuture<>());
-        loop.prepareToWait();
-        submitUnlimited(target, waiter);
-        waiter.await();
-    }
+    void awaitReady(Duration timeout);
 
     /** Returns the connected node that reports itself as leader. The information can be out of date. */
     @Override
-    public Optional<NodeId> leader() {
-        return loop.leader(target);
-    }
+    Optional<NodeId> leader();
 
     /**
      * Returns totals for monitoring: {@code commands.done}, {@code commands.refused} and {@code commands.unknown}. They
      * cover all groups, and omit transactions. No value decreases. Any thread may call this method.
      */
-    public Map<String, Long> counterValues() {
-        return loop.outcomes().values();
-    }
+    Map<String, Long> counterValues();
 
     /** Same as {@link #close(Duration)}, with a timeout of five seconds. */
     @Override
-    public void close() {
-        close(CLOSE_TIMEOUT);
-    }
+    void close();
 
     /**
      * Refuses new commands, waits for the pending ones, and closes the session and the connections. After the timeout,
@@ -614,28 +310,5 @@ public final class PaxosClient implements ReplicatedLog, ReplicatedGroups, AutoC
      *
      * <p>On the client's I/O thread, the method returns at once, and the client closes in the background.
      */
-    public void close(Duration timeout) {
-        if (!(target instanceof CallTarget.OnlyLog)) {
-            return;
-        }
-        CompletableFuture<Void> closed = loop.close(timeout);
-        if (loop.isOnEventLoop()) {
-            var unused = closed.thenRun(loop::shutDown);
-            return;
-        }
-        CallbackDispatcher.beforeBlocking();
-        try {
-            closed.get(timeout.toMillis() + CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException stuck) {
-            LOG.warn("{} did not close in time", settings.name(), stuck);
-        }
-        loop.shutDown();
-    }
-
-    @Override
-    public String toString() {
-        return "client " + settings + (target instanceof CallTarget.OnlyLog ? "" : " for " + target);
-    }
+    void close(Duration timeout);
 }

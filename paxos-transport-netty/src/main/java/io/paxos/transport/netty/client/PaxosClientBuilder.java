@@ -311,7 +311,7 @@ public final class PaxosClientBuilder {
      * @throws IllegalArgumentException if there is no address, or a value is out of range
      */
     public PaxosClient connect() {
-        return new PaxosClient(toSettings());
+        return new SocketClient(toSettings());
     }
 
     ClientSettings toSettings() {

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.ReadResult;
+import io.paxos.Watch;
 import io.paxos.transport.netty.internal.client.RemoteWatch;
 import io.paxos.transport.netty.internal.endpoint.RegisterGateway;
 import java.io.IOException;
@@ -50,9 +51,9 @@ class QueryWatchTest {
         endpoint.close();
     }
 
-    private QueryWatch watch() throws InterruptedException {
+    private Watch watch() throws InterruptedException {
         client = PaxosClient.builder().address("127.0.0.1", proxy.port()).connect();
-        QueryWatch watch = client.watch(QUERY, this::record);
+        Watch watch = client.watch(QUERY, this::record);
         assertEquals("first", seen.take());
         return watch;
     }
@@ -64,7 +65,7 @@ class QueryWatchTest {
     @Test
     void reconnectNeitherRepeatsAnAnswerNorGoesBack() throws Exception {
         node.set(5, "first");
-        QueryWatch watch = watch();
+        Watch watch = watch();
         proxy.cut();
         until("a second subscription", () -> node.reads.size() >= 2 && watch.isConnected());
         node.set(4, "other");
@@ -79,7 +80,7 @@ class QueryWatchTest {
 
     @Test
     void overloadIsRetriedButAThrowingQueryEndsTheWatch() throws Exception {
-        QueryWatch watch = watch();
+        Watch watch = watch();
         node.refusal = ReadRefusal.OVERLOADED;
         node.set(2, "second");
         until("the refusal", () -> !watch.isConnected());
@@ -92,7 +93,7 @@ class QueryWatchTest {
 
     @Test
     void watchEndsWithItsClientOrItsOwnFailure() throws Exception {
-        QueryWatch healthy = watch();
+        Watch healthy = watch();
         assertEquals("planted", failureOf(client.watch(QUERY, result -> {
             throw new IllegalStateException("planted");
         })));
@@ -123,7 +124,7 @@ class QueryWatchTest {
         assertEquals(Set.of(ReadLevel.LINEARIZABLE, ReadLevel.LOCAL, bounded), Set.copyOf(node.reads));
     }
 
-    private static String failureOf(QueryWatch watch) {
+    private static String failureOf(Watch watch) {
         return assertThrows(ExecutionException.class, watch.ended()::get)
                 .getCause()
                 .getMessage();

@@ -10,6 +10,7 @@ import io.paxos.Outcome;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
+import io.paxos.Watch;
 import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
@@ -174,7 +175,7 @@ class RealNodesTest {
     void watchLeavesALeaderThatIsCutOff() throws Exception {
         BlockingQueue<Long> sums = new LinkedBlockingQueue<>();
         try (PaxosClient client = client();
-                QueryWatch watch = client.watch(
+                Watch watch = client.watch(
                         ONE, result -> sums.add(ByteBuffer.wrap(result.value()).getLong()))) {
             assertEquals(0, sums.take());
             assertEquals(sum(client.executeAndWait(ONE, TIMEOUT)), sums.take());

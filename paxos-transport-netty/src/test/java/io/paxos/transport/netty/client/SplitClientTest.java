@@ -17,6 +17,7 @@ import io.paxos.LogReader;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
+import io.paxos.Watch;
 import io.paxos.internal.facade.GroupGateways;
 import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.ClientRight;
@@ -106,8 +107,8 @@ class SplitClientTest {
             PaxosClient client = hosts.connect(1);
             PaxosClient moved = client.forKey(MOVED);
             AtomicLong watched = new AtomicLong();
-            QueryWatch following = moved.watch(keyed(MOVED), result -> watched.set(numberOf(result.value())));
-            QueryWatch staying = client.log(1).watch(keyed(MOVED), result -> {});
+            Watch following = moved.watch(keyed(MOVED), result -> watched.set(numberOf(result.value())));
+            Watch staying = client.log(1).watch(keyed(MOVED), result -> {});
             LogReader ofParent = moved.reader();
             FoundingId parentLog = ofParent.logId().join();
             moved.submitAndWait(keyed(MOVED), TIMEOUT);

@@ -5,12 +5,11 @@ import io.paxos.ReadRefusal;
 import io.paxos.ReadResult;
 import io.paxos.Watch;
 import io.paxos.internal.node.callback.WatchDelivery;
-import io.paxos.transport.netty.client.QueryWatch;
 import io.paxos.transport.netty.internal.client.route.FollowedKey;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a {@link QueryWatch}. Thread-safe. */
+/** The state of a {@link Watch}. Thread-safe. */
 public final class RemoteWatch extends WatchDelivery<ReadResult<byte[]>> implements Watch {
 
     final byte[] query;

@@ -18,11 +18,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
+import io.paxos.Watch;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import io.paxos.transport.netty.client.PaxosClient;
-import io.paxos.transport.netty.client.QueryWatch;
 import io.paxos.transport.netty.client.RemoteReadException;
 import io.paxos.transport.netty.client.SocketHosts;
 import io.paxos.transport.netty.client.WireClient;
@@ -125,7 +125,7 @@ class GroupClientTest {
             PaxosClient group = client.log(number);
             group.awaitReady(TIMEOUT);
             AtomicLong watched = new AtomicLong();
-            QueryWatch watch = group.watch(ONE, result -> watched.set(numberOf(result.value())));
+            Watch watch = group.watch(ONE, result -> watched.set(numberOf(result.value())));
 
             assertEquals(
                     answer(number, 5),
@@ -199,7 +199,7 @@ class GroupClientTest {
             assertAllCallsFail(unknown, client.log(number));
 
             assertEquals(answer(number, 1), increment(client.log(newGroup())));
-            QueryWatch watch = client.log(number).watch(ONE, result -> {});
+            Watch watch = client.log(number).watch(ONE, result -> {});
             until("the watch is connected", watch::isConnected);
 
             hosts.host(1).deleteGroup(number, TIMEOUT).join();
