@@ -14,7 +14,6 @@ final class WitnessMutants {
     private static final String NODES = "WitnessTest#";
     private static final String MOVES = "WitnessMoveTest#";
     private static final String PLANS = "WitnessPlanTest#";
-    private static final String AGENTS = "AgentPlansTest#";
 
     private WitnessMutants() {}
 

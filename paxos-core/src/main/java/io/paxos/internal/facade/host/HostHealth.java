@@ -45,12 +45,10 @@ public final class HostHealth {
 
     private final HostRuntime<?> host;
     private final NodeId self;
-    private final PlanSubmitter plans;
     private final Supplier<ClusterLayout> layouts;
     private volatile RecentReasons recent = new RecentReasons(List.of(), 0);
 
-    HostHealth(HostRuntime<?> host, PlanSubmitter plans, Supplier<ClusterLayout> layouts) {
-        this.plans = plans;
+    HostHealth(HostRuntime<?> host, Supplier<ClusterLayout> layouts) {
         this.layouts = layouts;
         this.host = host;
         this.self = host.configuration.node();

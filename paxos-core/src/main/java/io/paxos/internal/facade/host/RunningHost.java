@@ -58,7 +58,7 @@ public final class RunningHost<M extends StateMachine> implements RunningServer 
         this.runtime = runtime;
         this.placementNode = new LocalNode(runtime.placementNode());
         this.plans = new PlanSubmitter(runtime.placementNode(), runtime.machine, runtime::isReachable);
-        this.health = new HostHealth(runtime, plans, this::layout);
+        this.health = new HostHealth(runtime, this::layout);
         this.restores = new HostRestores(runtime, plans, this::layout);
         this.splits = new GroupSplits(runtime, plans);
     }

@@ -32,7 +32,7 @@ public record FailureFile(@Nullable ApplyFailure failure, List<Skip> skips, List
     /** {@code PAXOSBAD} in ASCII. */
     private static final long MAGIC = 0x5041_584F_5342_4144L;
 
-    /** A file of this version is complete, so version 0.5.0 of the library can use it. */
+    /** A file of this version has no promises and no archives. */
     private static final int FIRST_VERSION = 1;
 
     /** A file of this version can have promises and archives. */

@@ -315,7 +315,7 @@ public final class HostOperator {
             addFirst(host -> !host.equals(victim.id()) && !others.contains(host));
         } else if (latest().isServing(victim.id())) {
             plan(planner -> planner.drainHost(victim.id(), forces));
-        } else if (!latest().isAbandoned(victim.id()) && (blocksRestore(victim.id()) || blocksWitness())) {
+        } else if (!latest().isAbandoned(victim.id()) && (blocksRestore(victim.id()) || awaitsWitness())) {
             plan(planner -> planner.drainHost(victim.id(), true));
         } else if (restoresAfterLoss && latest().isAbandoned(victim.id())) {
             restoresAfterLoss = false;
@@ -330,8 +330,8 @@ public final class HostOperator {
                 .anyMatch(group -> group.replicas().containsKey(dead));
     }
 
-    /** The first witness gets its role only when every host has stated its release, or is drained by force. */
-    private boolean blocksWitness() {
+    /** Returns whether the first witness still lacks its role. The operator then gives up a lost host. */
+    private boolean awaitsWitness() {
         return !latest().needsLevel2() && servingHosts().stream().anyMatch(cluster::isWitness);
     }
 

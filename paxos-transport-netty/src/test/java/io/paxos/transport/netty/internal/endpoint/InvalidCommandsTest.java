@@ -19,13 +19,11 @@ class InvalidCommandsTest {
     private static final SessionId SESSION = new SessionId(0, 7);
 
     private final List<Long> forwarded = new ArrayList<>();
-    private SessionReceiver receiver;
 
     /** Rejects empty commands. */
     private final class StrictGateway extends SilentGateway {
         @Override
         public void attach(SessionId session, long boot, SessionReceiver attached) {
-            receiver = attached;
             attached.attached(2, List.of());
         }
 
