@@ -4,7 +4,6 @@ package io.paxos.examples.kv.cluster;
 import io.paxos.HostBuilder;
 import io.paxos.HostedGroup;
 import io.paxos.NodeEnd;
-import io.paxos.NodeStatus;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosServer;
 import io.paxos.examples.cli.DaemonThread;
@@ -165,9 +164,10 @@ public final class HostBackend implements KvBackend {
         page.field("loading", loaded ? 0 : 1);
         page.section("Cluster");
         page.field("cluster_enabled", 1);
-        NodeStatus placement =
-                host == null ? null : RunningServers.of(host).placementNode().status();
-        NodeFields.writePaxos(page, DetailedStatus.of(placement), health);
+        DetailedStatus placement = host == null
+                ? null
+                : DetailedStatus.of(RunningServers.of(host).placementNode().status());
+        NodeFields.writePaxos(page, placement, health);
         if (host != null && placement != null) {
             NodeFields.writeRestartHazards(
                     page,
@@ -176,7 +176,7 @@ public final class HostBackend implements KvBackend {
                     page,
                     ServerMeters.of(host.metrics()).counts(),
                     host.metrics().figures());
-            NodeFields.writeMembers(page, DetailedStatus.of(placement));
+            NodeFields.writeMembers(page, placement);
             HostFields.writeGroups(page, LayoutReport.of(host));
         }
         reads.writeTo(page);
@@ -184,12 +184,7 @@ public final class HostBackend implements KvBackend {
         page.field("snapshot_every_bytes", settings.snapshotEveryBytes());
         page.field("store_bytes", storeBytes());
         page.field("store_bytes_max", settings.storeBound().bytesMax());
-        NodeFields.writePeers(
-                page,
-                settings.id(),
-                DetailedStatus.of(placement),
-                settings.cluster().addressTexts(),
-                transport);
+        NodeFields.writePeers(page, settings.id(), placement, settings.cluster().addressTexts(), transport);
     }
 
     /** Some clients wait while a host is loading. A host without a majority must answer them with an error instead. */

@@ -3,7 +3,6 @@ package io.paxos.examples.kv.node;
 
 import io.paxos.NodeBuilder;
 import io.paxos.NodeListener;
-import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.ReadLevel;
@@ -126,27 +125,22 @@ public final class NodeBackend implements KvBackend {
         page.section("Persistence");
         page.field("loading", log.isLoading() ? 1 : 0);
         PaxosNode running = node;
-        NodeStatus status = running == null ? null : running.status();
-        NodeFields.writePaxos(page, DetailedStatus.of(status), health);
+        DetailedStatus status = running == null ? null : DetailedStatus.of(running.status());
+        NodeFields.writePaxos(page, status, health);
         if (running != null && status != null) {
             NodeFields.writeRestartHazards(page, RunningServers.of(running).restartHazards());
             NodeFields.writeCounts(
                     page, RunningServers.of(running).counts(), running.metrics().figures());
-            NodeFields.writeMembers(page, DetailedStatus.of(status));
+            NodeFields.writeMembers(page, status);
             log.readCounts.writeTo(page);
-            NodeFields.writeSnapshots(page, DetailedStatus.of(status));
+            NodeFields.writeSnapshots(page, status);
             page.field("snapshot_every_bytes", settings.snapshotEveryBytes());
             page.field("store_bytes", stateMachine.storeBytes());
             page.field("store_slot", stateMachine.lastCommandSlot());
             page.field("store_bytes_max", settings.storeBound().bytesMax());
-            NodeFields.writeDisk(page, running, DetailedStatus.of(status));
+            NodeFields.writeDisk(page, running, status);
         }
-        NodeFields.writePeers(
-                page,
-                settings.id(),
-                DetailedStatus.of(status),
-                settings.cluster().addressTexts(),
-                transport);
+        NodeFields.writePeers(page, settings.id(), status, settings.cluster().addressTexts(), transport);
     }
 
     @Override
