@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.manual;
 
-import io.paxos.internal.message.FrameFormat;
-import io.paxos.internal.message.MessageFrame;
 import io.paxos.message.Frame;
+import io.paxos.message.FrameCodec;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
@@ -31,7 +30,7 @@ final class BusTransport implements Transport {
     public void start(Introduction self, Receiver receiver) {
         bus.subscribe(self.self().node(), bytes -> {
             try {
-                receiver.receive(FrameFormat.decode(ByteBuffer.wrap(bytes)));
+                receiver.receive(FrameCodec.decode(ByteBuffer.wrap(bytes)));
             } catch (MalformedFrameException dropped) {
                 // The protocol repeats lost messages.
             }
@@ -40,8 +39,8 @@ final class BusTransport implements Transport {
 
     @Override
     public void send(NodeId to, Frame frame) {
-        byte[] bytes = new byte[FrameFormat.encodedLength((MessageFrame) frame)];
-        FrameFormat.encode((MessageFrame) frame, ByteBuffer.wrap(bytes));
+        byte[] bytes = new byte[FrameCodec.encodedLength(frame)];
+        FrameCodec.encode(frame, ByteBuffer.wrap(bytes));
         bus.offer(to, bytes);
     }
 
@@ -55,7 +54,7 @@ final class BusTransport implements Transport {
 
     @Override
     public int frameVersion(NodeId peer) {
-        return FrameFormat.VERSION_MAX;
+        return FrameCodec.VERSION_MAX;
     }
 
     @Override

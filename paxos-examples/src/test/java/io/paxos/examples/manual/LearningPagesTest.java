@@ -81,7 +81,7 @@ class LearningPagesTest {
         String versions = "(?s)<dependency>.*?<version>(.*?)<";
         assertEquals(List.of(library), MarkdownPage.findAll(versions, readme.text()));
         assertEquals(List.of(library, slf4j), MarkdownPage.findAll("(?:netty|simple):([\\w.-]+)", readme.text()));
-        assertEquals(List.of(library, slf4j), MarkdownPage.findAll(versions, tutorial.text()));
+        assertEquals(List.of(library, library, slf4j), MarkdownPage.findAll(versions, tutorial.text()));
         assertEquals(List.of(sqlite), MarkdownPage.findAll(versions, withSqlite.text()));
     }
 
