@@ -36,10 +36,13 @@ class ModifiedStateInClustersTest {
     private static final String SKIPPED = "the cluster has skipped the command, because the state machine threw ";
     private static final String MODIFIES = SKIPPED + "java.lang.IllegalStateException: " + StepCheck.MODIFIES_INPUT;
 
-    /** The nodes get machines that the test cluster does not know, so that they behave as in production. */
+    /**
+     * The nodes get machines that the test cluster does not know, so that they behave as in production. The interval
+     * turns early snapshots off, because a modification can enter a snapshot in progress. The manual states that.
+     */
     private static TestCluster<StateMachine> production(Supplier<StateMachine> machines) {
         return TestCluster.builder(machines)
-                .configure(node -> node.stateMachine(machines.get()))
+                .configure(node -> node.stateMachine(machines.get()).snapshotEveryBytes(1L << 30))
                 .start();
     }
 
