@@ -11,7 +11,7 @@ package io.paxos.simulation;
  */
 public record SimulationResult(long seed, boolean isGood, String summary) {
 
-    /** @throws AssertionError with the summary, unless the run was good */
+    /** Throws an {@link AssertionError} with the summary, unless the run was good. */
     public void assertGood() {
         if (!isGood) {
             throw new AssertionError(summary);

@@ -7,7 +7,11 @@ import java.util.Objects;
 public final class OwnTypes {
     private OwnTypes() {}
 
-    /** @param source the method that returns such values, such as {@code status()} */
+    /**
+     * Returns the value as the library's own type.
+     *
+     * @param source the method that returns such values, such as {@code status()}
+     */
     public static <T> T require(Class<T> type, Object value, String source) {
         if (!type.isInstance(Objects.requireNonNull(value, source))) {
             throw new IllegalArgumentException(
