@@ -3,7 +3,6 @@ package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.journal.MemoryStorage;
-import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.node.apply.Application;
@@ -127,8 +126,7 @@ public final class FaultyParts implements Transport, Application, RuntimeListene
     public void start(Introduction self, Receiver receiver) {}
 
     @Override
-    public void send(NodeId to, Frame opaque) {
-        var frame = (MessageFrame) opaque;
+    public void send(NodeId to, Frame frame) {
         onSend.run();
         maybeThrow(Place.SEND);
         sent.incrementAndGet();
