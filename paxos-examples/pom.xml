@@ -533,6 +533,12 @@
                   </excludes>
                 </filter>
                 <filter>
+                  <artifact>io.paxos:paxos-simulation</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <artifact>io.paxos:paxos-transport-netty</artifact>
                   <excludes>
                     <exclude>io/paxos/transport/netty/spring/**</exclude>
