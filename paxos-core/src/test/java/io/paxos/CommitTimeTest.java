@@ -128,9 +128,9 @@ class CommitTimeTest {
         }
     }
 
-    /** The stopped member stands for one of an earlier release. At first, a joining node knows only the founder. */
+    /** At first, a joining node knows only the founder. */
     @Test
-    void aJoiningNodeWaitsForMembersThatCameAfterTheFounding() {
+    void aJoiningNodeSwitchesItOnWhileAMemberIsStopped() {
         try (var cluster = TestCluster.of(1, CommitTimeTest::counter)) {
             cluster.add();
             cluster.stop(cluster.add());
@@ -142,9 +142,8 @@ class CommitTimeTest {
                     .join();
             joiner.awaitReady(TIMEOUT);
 
-            assertEquals(Instant.EPOCH, add(joiner, 1));
-            cluster.start(3);
             cluster.await("commit time is on", () -> add(joiner, 1).isAfter(Instant.EPOCH));
+            assertNearNow(add(cluster.start(3), 1));
         }
     }
 

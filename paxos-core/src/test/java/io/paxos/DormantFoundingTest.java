@@ -141,7 +141,7 @@ class DormantFoundingTest {
 
         PaxosHost.settle(home.resolve("n1"));
 
-        assertFalse(HostIdentity.read(new FileStorage(home.resolve("n1"))).usesReservations());
+        assertTrue(HostIdentity.read(new FileStorage(home.resolve("n1"))).usesReservations());
         assertEquals(List.of(), reservationsIn(home.resolve("n1")));
         assertEquals(
                 Set.of(0, 1, 2, 3, 4),
