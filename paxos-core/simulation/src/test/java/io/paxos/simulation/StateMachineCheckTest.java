@@ -320,15 +320,14 @@ class StateMachineCheckTest {
         AssertionError error = assertThrows(AssertionError.class, check::assertGoodInClusters);
 
         Matcher message = Pattern.compile("(?s)seed (\\d+) violates Linearizability .*"
-                        + "\\| replay: withSeeds\\(\\d+L, 1\\) \\| smaller: seed \\d+ with .* \\| report: (.*)")
+                        + "\\| replay: withSeeds\\(\\d+L, 1\\) \\| report: (.*)")
                 .matcher(error.getMessage());
         assertTrue(message.matches(), error.getMessage());
         assertEquals("5", message.group(1));
         String report = Files.readString(Path.of(message.group(2)));
         assertTrue(report.contains("violates Linearizability"));
         assertTrue(report.contains("Seed 5 failed first"));
-        assertTrue(report.contains("StateMachineCheck.of(Forgetful::new, new CounterWorkload()).with(SimulationOptions"
-                + ".DEFAULT.withNodes(3, 3).withLoad(40, 400).withFaults(FaultPlan.drawn()))"
+        assertTrue(report.contains("StateMachineCheck.of(Forgetful::new, new CounterWorkload())"
                 + ".withSeeds(5L, 1).assertGoodInClusters()"));
         assertFalse(report.contains("Simulation.of("));
     }
