@@ -243,6 +243,11 @@ public final class CheckedWorkload<S, I, O> implements Workload<S, I, O> {
         }
 
         @Override
+        public long snapshotHeapBytes() {
+            return machine.snapshotHeapBytes();
+        }
+
+        @Override
         public int requiredRelease(byte[] command) {
             return machine.requiredRelease(command);
         }

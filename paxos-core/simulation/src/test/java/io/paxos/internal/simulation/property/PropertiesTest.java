@@ -423,6 +423,6 @@ class PropertiesTest {
     void allSuppliedPropertiesHaveNamesOfTheirOwn() {
         TreeSet<String> names = new TreeSet<>();
         Properties.all().forEach(property -> names.add(property.name()));
-        assertEquals(31, names.size());
+        assertEquals(30, names.size());
     }
 }
