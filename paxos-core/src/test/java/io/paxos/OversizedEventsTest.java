@@ -3,10 +3,12 @@ package io.paxos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.model.Decline;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.rocksdb.RocksStateMachine;
@@ -20,7 +22,10 @@ import io.paxos.typed.ValueMachine;
 import java.io.DataInput;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +164,41 @@ class OversizedEventsTest {
                         Echo.eventsFrom(Position.FIRST, cluster.node(1).reader()));
             }
         }
+    }
+
+    @Test
+    void aBurstCostsNoReplayOfAnImmutableStateWhileAMemberIsDown() {
+        var steps = new AtomicInteger();
+        Supplier<StateMachine> machines = () -> ValueMachine.of(CODECS, 0L, Codec.LONG, (count, command, entry) -> {
+            if (command.equals("counted")) {
+                steps.incrementAndGet();
+            }
+            return new Transition<>(count + 1, emit(entry, count + 1));
+        });
+        try (var cluster = start(3, machines)) {
+            PaxosNode leader = cluster.leader();
+            assertEquals("1", submit(leader, "a"));
+            assertThrows(CommandTooLargeException.class, () -> submit(leader, "large"));
+            cluster.stop(cluster.followers().get(0));
+            assertEquals("2", submit(leader, "counted"));
+            cluster.followers().forEach(follower -> submit(follower, "b"));
+            int stepsBefore = steps.get();
+
+            for (var result : leader.submitAll(Collections.nCopies(40, "large".getBytes(UTF_8)), TIMEOUT)) {
+                assertInstanceOf(
+                        CommandTooLargeException.class,
+                        assertThrows(CompletionException.class, result::join).getCause());
+            }
+
+            assertEquals("4", submit(leader, "c"));
+            assertEquals(stepsBefore, steps.get());
+        }
+    }
+
+    @Test
+    void theMarkOfASkipForItsSizeIsPartOfTheFormat() {
+        assertTrue(Decline.isOfSize("\u0004at a size limit: event".getBytes(UTF_8)));
+        assertFalse(Decline.isOfSize("\u0004java.lang.Error: at a size limit: ".getBytes(UTF_8)));
     }
 
     @Test

@@ -121,7 +121,7 @@ public record Entry(
      *
      * <p>If {@code apply} does not catch the refusal of an oversized event, the command has no effect, and its
      * submitter gets a {@code CommandTooLargeException}. {@code SqliteStateMachine} treats it as an error of the data.
-     * {@code RocksStateMachine} and {@code KeyedValueMachine} undo the command. With any other machine, each node
+     * {@code ValueMachine} and {@code RocksStateMachine} undo the command. With any other machine, each node
      * replays the log since its last snapshot. If the machine has no snapshots, the node stops, and needs a restart.
      *
      * <p>Until all members run version 0.7, your own machine keeps the command's earlier changes and events instead.

@@ -41,7 +41,7 @@ public final class Codec<T> {
      *   <li>In a result or an answer, it becomes U+FFFD.
      *   <li>In an event, a message, a table or the value of a key, it ends the command. The base classes undo the
      *       command, and refuse it as invalid. {@code SqliteStateMachine} reports an error of the data. With any other
-     *       machine, and a {@link ValueMachine} without keys, a replay undoes the command, as after
+     *       machine, a replay undoes the command, as after
      *       {@linkplain io.paxos.model.Entry#emit too many events}.
      *   <li>The snapshot of a {@link ValueMachine} keeps it.
      * </ul>

@@ -330,35 +330,36 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
             return super.executeAndEncode(command, entry);
         } catch (Throwable thrown) {
             state = before;
-            if (mayEndWithoutSkip(entry, thrown)) {
-                recent.keepLastCommand();
-                if (!leavesUndoToReplay(entry)) {
-                    EmittedEvents.markUndone(entry.events(), this, thrown);
-                }
-            } else if (thrown instanceof OutOfMemoryError || undoModifications() || !canReplay()) {
-                EmittedEvents.markUndone(entry.events(), this, thrown);
-            } else {
-                EmittedEvents.markUndoByReplay(entry.events(), this, thrown);
-            }
+            undo(entry, thrown);
             throw thrown;
         }
     }
 
     /**
-     * A limit may need no skip, and neither does an exception that an outer state machine catches. Each replay then
-     * runs the step again. So the recent copy must not undo it: version 0.6.0 and other replicas have no such copy.
+     * Removes what a failed step has modified, or leaves that to a replay. The state must not decide whether the
+     * command is skipped, because all replicas and later builds must agree on that.
      */
-    private boolean mayEndWithoutSkip(Entry entry, Throwable thrown) {
-        return EmittedEvents.isInner(entry.events(), this)
-                || (thrown instanceof RuntimeException && EmittedEvents.LimitException.causing(thrown) != null);
+    private void undo(Entry entry, Throwable thrown) {
+        List<byte[]> events = entry.events();
+        boolean isLimit = thrown instanceof RuntimeException && EmittedEvents.LimitException.causing(thrown) != null;
+        if (EmittedEvents.isInner(events, this) || (isLimit && !EmittedEvents.mustBeWhole(events))) {
+            // An outer machine may catch the exception, and a limit before the switch needs no skip. Each replay then
+            // runs the step again. So the recent copy must not undo it: version 0.6.0 and other replicas have none.
+            recent.keepLastCommand();
+            EmittedEvents.markUndone(events, this, thrown);
+        } else if (isLimit) {
+            if (needsNoReplay()) {
+                EmittedEvents.markUndoneForSkip(events);
+            }
+        } else if (thrown instanceof OutOfMemoryError || needsNoReplay()) {
+            EmittedEvents.markUndone(events, this, thrown);
+        } else {
+            EmittedEvents.markUndoByReplay(events, this, thrown);
+        }
     }
 
-    /**
-     * After the switch, the node skips a command that a limit has ended, and then replays, because the step may have
-     * modified the state. The state must not decide this, because all replicas and later builds must agree on the skip.
-     */
-    private boolean leavesUndoToReplay(Entry entry) {
-        return EmittedEvents.mustBeWhole(entry.events()) && !EmittedEvents.isInner(entry.events(), this);
+    private boolean needsNoReplay() {
+        return undoModifications() || !canReplay();
     }
 
     /** Returns false if the state may still hold a change of the failed step. */

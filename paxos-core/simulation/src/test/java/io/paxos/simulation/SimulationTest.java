@@ -375,7 +375,7 @@ class SimulationTest {
         assertFalse(result.isGood());
         assertEquals("StopsOnlyForCause", result.violation().property());
         assertTrue(result.summary().contains("a bug of the host application"), result.summary());
-        assertTrue(result.summary().contains("Simulator.run(1L)"), result.summary());
+        assertTrue(result.summary().contains("Simulation.run(1L)"), result.summary());
     }
 
     /** With one key, many histories need far more steps than this limit allows. */

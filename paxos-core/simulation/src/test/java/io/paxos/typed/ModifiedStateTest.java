@@ -102,9 +102,10 @@ class ModifiedStateTest {
                 var thrown = assertThrows(IllegalArgumentException.class, () -> machine.apply(entry));
 
                 assertFalse(
-                        EmittedEvents.LimitException.causing(thrown).isUndoneBy(machine),
-                        "a replay must undo " + command);
-                assertEquals(2, machine.state()[0], command);
+                        EmittedEvents.LimitException.causing(thrown).isUndoneBy(machine), "a skip must end " + command);
+                boolean isUndone = states.equals(SMALL);
+                assertEquals(isUndone, ((EmittedEvents) entry.events()).isUndoneForSkip(), command);
+                assertEquals(isUndone ? 1 : 2, machine.state()[0], command);
             }
         }
     }

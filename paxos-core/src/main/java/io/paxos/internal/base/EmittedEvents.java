@@ -124,6 +124,7 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
     private boolean hasSqlError;
     private boolean needsReplay;
     private boolean mustBeWhole;
+    private boolean isUndoneForSkip;
 
     /** Returns an empty list for a command that is applied at this agreed release. */
     public static EmittedEvents at(int agreedRelease) {
@@ -260,6 +261,20 @@ public sealed class EmittedEvents extends AbstractList<byte[]> {
         if (eventsOfEntry instanceof EmittedEvents emitted) {
             emitted.needsReplay = true;
         }
+    }
+
+    /**
+     * Records that a limit has ended the command, and that the outermost state machine has kept none of its changes.
+     * Other replicas may need a replay for that. So unlike {@link #markUndone}, this leaves the command to a skip.
+     */
+    public static void markUndoneForSkip(List<byte[]> eventsOfEntry) {
+        if (eventsOfEntry instanceof EmittedEvents emitted) {
+            emitted.isUndoneForSkip = true;
+        }
+    }
+
+    public boolean isUndoneForSkip() {
+        return isUndoneForSkip;
     }
 
     public boolean needsReplay() {

@@ -16,6 +16,7 @@ public final class PlainText {
     private static final char BYTE_ORDER_MARK = 0xfeff;
     private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
+    private static final Pattern LEADING_MARK = Pattern.compile("(?m)^\\x{feff}+");
     private static final Pattern BREAK = Pattern.compile("[\\t\\v]");
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}]");
 
@@ -52,15 +53,16 @@ public final class PlainText {
     }
 
     /**
-     * Decodes a file as UTF-8, without its byte order marks. Files that were joined can have several. A malformed byte
-     * passes, because it does no harm in a comment. So pass each value to {@link #isDecoded}.
+     * Decodes a file as UTF-8, without its byte order mark. A further mark shows where two files were joined, and
+     * separates them. A malformed byte passes, because it does no harm in a comment. So pass each value to
+     * {@link #isDecoded}.
      *
      * @throws IllegalArgumentException if the file has a zero byte, as UTF-16 does
      */
     public static String decode(byte[] file) {
         String text = new String(file, UTF_8);
         checkArgument(text.indexOf(0) < 0, NOT_UTF_8);
-        return text.replace(String.valueOf(BYTE_ORDER_MARK), "");
+        return LEADING_MARK.matcher(text).replaceAll("").replace(BYTE_ORDER_MARK, '\n');
     }
 
     /** Returns whether this part of a {@linkplain #decode decoded} file had no malformed byte. */

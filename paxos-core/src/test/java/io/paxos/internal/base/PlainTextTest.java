@@ -31,6 +31,7 @@ final class PlainTextTest {
     @Test
     void aFileLosesItsByteOrderMarks() {
         assertEquals("é\nb", PlainText.decode("\ufeffé\n\ufeffb".getBytes(UTF_8)));
+        assertEquals("a\nb", PlainText.decode("\ufeffa\ufeffb".getBytes(UTF_8)));
     }
 
     @Test

@@ -12,6 +12,7 @@ public final class FormerRejoinOption {
     private boolean isSet;
 
     public void refuse() {
-        BadFlagException.checkFlag(!isSet, NAME + ": this option no longer exists; use --join, which does the same");
+        BadFlagException.checkFlag(
+                !isSet, NAME + ": this option no longer exists; use --join, with an empty directory");
     }
 }

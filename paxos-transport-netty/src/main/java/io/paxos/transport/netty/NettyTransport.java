@@ -64,7 +64,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries protocol messages ({@linkplain MessageFrame frames}) between members over TCP, with or without mutual TLS.
+ * Carries protocol messages ({@linkplain Frame frames}) between members over TCP, with or without mutual TLS.
  * <pre>{@code
  * Transport transport = NettyTransport.builder()
  *         .peers("n1=10.0.0.1:7101,n2=10.0.0.2:7101,n3=10.0.0.3:7101")

@@ -83,7 +83,7 @@ final class RecoveryMutants {
                         .in("Incident", "failure.call().kind() != FailedCall.Kind.COMMAND", "floor < 0")
                         .caughtBy(RULES + "noMemberIsAskedForItsPromiseAboutAMessage", SCRIPTED),
                 Mutant.of("part-counts-as-undone", "C1", "a transaction's part is resumed like an ordinary command")
-                        .in("CurrentSlot", " && kind == FailedCall.Kind.COMMAND", "")
+                        .in("CurrentSlot", "isUndone && kind == FailedCall.Kind.COMMAND", "isUndone")
                         .caughtBy("LockedPartTest#aPartThatThrowsNeverCountsAsUndone", SCRIPTED),
                 Mutant.of("modified-state-stays", "C1", "a failed step keeps what it has modified in its input")
                         .in("RecentState", "? input : rebuilt", "? input : input")

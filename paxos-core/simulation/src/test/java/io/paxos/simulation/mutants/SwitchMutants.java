@@ -42,10 +42,13 @@ final class SwitchMutants {
                         .in("CurrentSlot", "emitted.requireWhole();", "")
                         .caughtBy(LOG + "theSwitchHoldsForTheCommandsOfItsOwnSlot", SCRIPTED),
                 Mutant.of("limit-keeps-modification", "C1", "a step's modification outlasts its oversized events")
-                        .in("ValueMachine", "if (!leavesUndoToReplay(entry)) {", "if (entry != null) {")
+                        .in("ValueMachine", "if (needsNoReplay()) {", "if (entry != null) {")
                         .caughtBy("ModifiedStateTest#aLimitAfterTheSwitchEndsAlikeWithAndWithoutACopy", SCRIPTED),
                 Mutant.of("limit-needs-no-replay", "C1", "a replica continues with the changes before a limit")
-                        .in("OpenFailure", "this == UNDONE || !wasCalled()", "this != THROWN")
+                        .in(
+                                "OpenFailure",
+                                "this == UNDONE || this == UNDONE_OVER_LIMIT || !wasCalled()",
+                                "this != THROWN")
                         .caughtBy(LOG + "aCommandThatHasLeftChangesIsNeverResumed", SCRIPTED),
                 Mutant.of("mark-needs-no-replay", "C1", "a replica keeps the changes of a marked command")
                         .in("EmittedEvents", "emitted.needsReplay = true;", "")

@@ -173,7 +173,11 @@ public final class CurrentSlot {
             throw ended;
         } catch (IncompleteCommandException incomplete) {
             FailedCall call = FailedCall.of(position, 0, kind, List.of(command), incomplete.limit());
-            throw new ApplyFailedException(call, OpenFailure.Cause.OVER_LIMIT, incomplete.thrown());
+            boolean canResume = emitted.isUndoneForSkip() && kind == FailedCall.Kind.COMMAND;
+            throw new ApplyFailedException(
+                    call,
+                    canResume ? OpenFailure.Cause.UNDONE_OVER_LIMIT : OpenFailure.Cause.OVER_LIMIT,
+                    incomplete.thrown());
         } catch (Throwable thrown) {
             throw new ApplyFailedException(
                     FailedCall.of(position, 0, kind, List.of(command), thrown), causeOf(thrown, kind, emitted), thrown);

@@ -23,7 +23,7 @@ public enum FailurePolicy {
         return switch (cause) {
             case THROWN -> this == SKIP;
             case UNDONE, REPLAYABLE -> this != STOP && this != WAIT;
-            case OVER_LIMIT -> true;
+            case OVER_LIMIT, UNDONE_OVER_LIMIT -> true;
             case ENDED, PROMISED -> false;
         };
     }

@@ -23,6 +23,8 @@ public record OpenFailure(
         REPLAYABLE,
         /** Like {@link #REPLAYABLE}, for a limit of the library. Any caller can cause that, so no policy applies. */
         OVER_LIMIT,
+        /** Like {@link #OVER_LIMIT}, but the state machine has undone the command. Replicas may differ in that. */
+        UNDONE_OVER_LIMIT,
         /** The replica has not made the call, because earlier processes have ended in it. */
         ENDED,
         /** The replica has not made the call, because it has promised that while it lagged. */
@@ -35,7 +37,11 @@ public record OpenFailure(
 
         /** Returns whether the state is still that before the call, so that the replica needs no rebuild. */
         public boolean keepsState() {
-            return this == UNDONE || !wasCalled();
+            return this == UNDONE || this == UNDONE_OVER_LIMIT || !wasCalled();
+        }
+
+        public boolean isOverLimit() {
+            return this == OVER_LIMIT || this == UNDONE_OVER_LIMIT;
         }
 
         public boolean wasCalled() {

@@ -155,7 +155,7 @@ final class FailureMemory implements CallGuard {
     private boolean waitsAt(ApplyFailedException exception, Skip call) {
         boolean needsNoStop = exception.failureCause() != Cause.THROWN;
         return switch (policy) {
-            case STOP -> exception.failureCause() == Cause.OVER_LIMIT;
+            case STOP -> exception.failureCause().isOverLimit();
             case WAIT, SKIP -> true;
             case WAIT_UNLESS_TEMPORARY -> !lacksMemory(exception) && (needsNoStop || !isOnDisk || isExpected(call));
             case WAIT_AFTER_RESTART -> needsNoStop || isExpected(call);

@@ -73,7 +73,7 @@ record PropertyNames(PaxosProperties properties) {
                 .ifPresent(name -> {
                     boolean isRejoin = name.toString().matches("(?i)paxos[._]rejoin");
                     String advice = isRejoin
-                            ? "no longer exists; use paxos.join, which does the same"
+                            ? "no longer exists; use paxos.join, with an empty directory"
                             : "unknown; the properties are " + String.join(", ", ALL);
                     throw new PropertyException(name + ": " + advice, null);
                 });

@@ -123,7 +123,25 @@ class AdminChangesTest {
     }
 
     @Test
+    void aChunkedBodyHasTheSameLimit() throws IOException {
+        try (Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(), server.localAddress().getPort())) {
+            socket.setSoTimeout(30_000);
+            String head = "POST /members HTTP/1.1\r\n" + AUTHORIZED + "Transfer-Encoding: chunked\r\n\r\n";
+            String chunks = ("1000\r\n" + "x".repeat(0x1000) + "\r\n").repeat(5) + "0\r\n\r\n";
+            socket.getOutputStream().write((head + chunks).getBytes(UTF_8));
+
+            String reply = new String(socket.getInputStream().readAllBytes(), UTF_8);
+
+            assertTrue(reply.startsWith("HTTP/1.1 413 "), reply);
+        }
+    }
+
+    @Test
     void aRepeatedHeaderIsNeitherASecretNorALength() throws IOException {
+        assertEquals(
+                "401 NOPERM the secret is missing or wrong",
+                exchange("POST", "/leader", AUTHORIZED + "Authorization: Bearer other\r\n", "n1"));
         assertEquals(
                 "401 NOPERM the secret is missing or wrong",
                 exchange("POST", "/leader", "Authorization: Bearer other\r\n" + AUTHORIZED, "n1"));

@@ -2,8 +2,10 @@
 package io.paxos.transport.netty.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.HoldResult;
 import io.paxos.LogTrimmedException;
@@ -111,6 +113,17 @@ class LogClientTest {
 
     private void submit() {
         offer(new Call.Submission(BYTES, deadlineMillis, outcome -> {}));
+    }
+
+    @Test
+    void theLimitOfBytesStillHoldsAfterALargerCommand() {
+        var limiter = new InFlightLimiter(settings);
+        int limit = settings.commandBytesMax();
+        assertTrue(limiter.reserveCommand(2 * limit));
+        limiter.releaseCommand(2 * limit);
+
+        assertTrue(limiter.reserveCommand(limit));
+        assertFalse(limiter.reserveCommand(1));
     }
 
     @Test

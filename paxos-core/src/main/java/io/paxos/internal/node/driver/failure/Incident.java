@@ -152,7 +152,7 @@ final class Incident {
         if (mayHaveUnknownMembers(members)) {
             reasons.add("the members have changed since, and a former one may have applied the command");
         }
-        if (open.cause() == OpenFailure.Cause.OVER_LIMIT) {
+        if (open.cause().isOverLimit()) {
             return reasons; // The same limit ends an undone part or refund without an operator too.
         }
         if (failure.call().kind() == FailedCall.Kind.PART) {
@@ -194,7 +194,7 @@ final class Incident {
      * the skip, or fails at the call and then reads the decision. A witness counts, because it makes no call.
      */
     private boolean hasMajorityMetLimit(MembershipHistory members) {
-        return open.cause() == OpenFailure.Cause.OVER_LIMIT
+        return open.cause().isOverLimit()
                 && membershipsOf(members).map(Membership::voters).allMatch(voters -> {
                     long agreeing = voters.stream()
                             .filter(voter -> voter.isWitness() || hasFailed(voter))

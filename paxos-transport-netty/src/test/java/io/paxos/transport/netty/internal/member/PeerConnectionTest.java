@@ -21,8 +21,10 @@ import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.message.SampleMessages;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
+import io.paxos.transport.Introduction;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
+import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.EventLoops;
@@ -47,9 +49,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-/** MessageFrame versions, probes, keepalive and hosts with several addresses, over loopback. */
+/** Frame versions, probes, keepalive and hosts with several addresses, over loopback. */
 @Timeout(60)
 class PeerConnectionTest {
+
+    /** A higher version would let the log switch its formats while a member of 0.6.0 is down. */
+    @Test
+    void aPeerThatHasNeverAnsweredCountsAsTheOldestVersion() throws IOException {
+        try (NettyTransport node = NettyTransport.builder()
+                .bind("127.0.0.1", 0)
+                .peer(N2, "127.0.0.1", Ports.free())
+                .build()) {
+            node.start(new Introduction(new ClusterId("test"), member(1), 1), frame -> {});
+
+            assertEquals(7, node.frameVersion(N2));
+        }
+    }
 
     @ParameterizedTest
     @CsvSource({"7, 7", "8, 8", "9, 8"})
