@@ -149,7 +149,7 @@ class FailureFormatsTest {
         FailedCall call = FailedCall.of(SKIP.position(), 0, FailedCall.Kind.COMMAND, List.of(), thrown);
 
         assertEquals(
-                "java.lang.Error:  [2J " + "x".repeat(177) + " ", call.skip().reason());
+                "java.lang.Error: ?[2J " + "x".repeat(177) + "?", call.skip().reason());
     }
 
     @Test
