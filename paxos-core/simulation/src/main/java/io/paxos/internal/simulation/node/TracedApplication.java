@@ -21,6 +21,7 @@ import io.paxos.internal.simulation.client.OperationPayload;
 import io.paxos.internal.simulation.machine.ReferenceMachine;
 import io.paxos.internal.simulation.trace.Fingerprint;
 import io.paxos.internal.simulation.trace.TraceEvent;
+import io.paxos.internal.simulation.workload.CounterWorkload;
 import io.paxos.internal.simulation.world.FaultyCall;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.SnapshotCounters;
@@ -28,6 +29,7 @@ import io.paxos.internal.simulation.world.WallClocks;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.Position;
+import io.paxos.simulation.Workload;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
@@ -317,7 +319,9 @@ final class TracedApplication implements Application {
 
     /** A user's state machine may encode equal states differently, and that must not fail a run. */
     private boolean hasComparableBytes() {
-        return machine.getClass().getPackageName().equals(FaultClass.class.getPackageName())
+        String origin = machine.getClass().getPackageName();
+        return origin.equals(CounterWorkload.class.getPackageName())
+                || origin.equals(Workload.class.getPackageName())
                 || cluster.conditions().hasWrongResults();
     }
 
