@@ -45,12 +45,21 @@ public record PlantedBug(Class<?> target, String original, String replacement) {
 
     /** Writes the changed classes into {@code output}. */
     public void compile(Path output) throws IOException {
-        compile(Repository.CORE, output);
+        Path module = Repository.MODULES.stream()
+                .map(Repository.ROOT::resolve)
+                .filter(each -> Files.exists(sourceIn(each)))
+                .findFirst()
+                .orElseThrow(() -> new IOException("no module has the source of " + target.getName()));
+        compile(module, output);
+    }
+
+    private Path sourceIn(Path module) {
+        return module.resolve("src/main/java/" + target.getName().replace('.', '/') + ".java");
     }
 
     /** Compiles the bug into {@code output}. The source of the target is in the directory {@code module}. */
     public void compile(Path module, Path output) throws IOException {
-        Path path = module.resolve("src/main/java/" + target.getName().replace('.', '/') + ".java");
+        Path path = sourceIn(module);
         String source = Files.readString(path);
         assertTrue(source.contains(original), "the source has changed; update the planted bug");
         Path file = Files.writeString(output.resolve(path.getFileName()), source.replace(original, replacement));
