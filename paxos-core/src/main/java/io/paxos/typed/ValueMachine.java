@@ -427,13 +427,21 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     /** The snapshot fails if the codec cannot decode its own output. The node then keeps its log, and loses nothing. */
     @Override
     public Snapshot snapshot() {
-        return snapshots.capture(copyIfModified(state), null);
+        return capture(null);
     }
 
     @Override
     public Snapshot snapshot(int agreedRelease) {
         Function<? super S, byte[]> oldFormat = releases.oldFormats.apply(agreedRelease);
-        return oldFormat == null ? super.snapshot(agreedRelease) : snapshots.capture(copyIfModified(state), oldFormat);
+        return oldFormat == null ? super.snapshot(agreedRelease) : capture(oldFormat);
+    }
+
+    /** A small state is encoded at once, so that not even the first step that modifies it can change the snapshot. */
+    private Snapshot capture(@Nullable Function<? super S, byte[]> oldFormat) {
+        byte[] encoded = oldFormat == null && recent.hasCopy() ? bytes.encode(state) : null;
+        return encoded == null
+                ? snapshots.capture(copyIfModified(state), oldFormat)
+                : snapshots.capture(state, unused -> encoded.clone());
     }
 
     @Override

@@ -38,7 +38,7 @@ class ModifiedStateInClustersTest {
 
     /**
      * The nodes get machines that the test cluster does not know, so that they behave as in production. The interval
-     * turns early snapshots off, because a modification can enter a snapshot in progress. The manual states that.
+     * turns early snapshots off, because a modification can enter the snapshot of a large state.
      */
     private static TestCluster<StateMachine> production(Supplier<StateMachine> machines) {
         return TestCluster.builder(machines)

@@ -123,6 +123,19 @@ class ModifiedStateTest {
     }
 
     @Test
+    void aFailedStepNeverEntersTheSnapshotOfASmallState() throws IOException {
+        var machine = machine(SMALL);
+        repeat(machine, "copy", 500);
+        Snapshot inProgress = machine.snapshot();
+
+        fail(machine, "modify and throw");
+
+        var restored = machine(SMALL);
+        restore(restored, inProgress);
+        assertEquals(500, restored.state()[0]);
+    }
+
+    @Test
     void anUndoNeverReturnsToTheStateBeforeARestore() throws IOException {
         for (int commands = 1; commands < 4; commands++) {
             var machine = machine(SMALL);
