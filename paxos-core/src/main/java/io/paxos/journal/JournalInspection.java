@@ -37,10 +37,10 @@ public record JournalInspection(Verdict verdict, String report) {
      * Reads and checks every record, on the caller's thread. It changes no file.
      *
      * @param directory the node's directory
-     * @throws IOException if the directory cannot be read
+     * @throws IOException if the directory does not exist, or cannot be read
      */
     public static JournalInspection of(Path directory) throws IOException {
-        InspectedJournal journal = InspectedJournal.of(directory);
+        InspectedJournal journal = InspectedJournal.of(DirectoryReport.requireDirectory(directory));
         var lines = new StringJoiner("\n");
         new DirectoryReport(directory, journal, List.of(), null, lines::add).print();
         return new JournalInspection(

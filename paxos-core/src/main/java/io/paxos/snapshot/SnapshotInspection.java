@@ -31,10 +31,10 @@ public record SnapshotInspection(Verdict verdict, String report) {
      * Reads and checks every snapshot, on the caller's thread. It changes no file.
      *
      * @param directory the node's directory
-     * @throws IOException if the directory cannot be read
+     * @throws IOException if the directory does not exist, or cannot be read
      */
     public static SnapshotInspection of(Path directory) throws IOException {
-        List<InspectedSnapshot> files = InspectedSnapshot.of(directory);
+        List<InspectedSnapshot> files = InspectedSnapshot.of(DirectoryReport.requireDirectory(directory));
         String report = files.stream()
                 .map(file -> DirectoryReport.describe(file) + (file.detail().isEmpty() ? "" : "; " + file.detail()))
                 .collect(Collectors.joining("\n"));

@@ -15,9 +15,12 @@ import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.snapshot.InspectedSnapshot;
 import io.paxos.model.NodeId;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -47,6 +50,14 @@ public final class DirectoryReport {
         this.snapshots = snapshots;
         this.onlyFile = onlyFile;
         this.lines = lines;
+    }
+
+    /** Keeps a mistyped path from counting as an empty directory. */
+    public static Path requireDirectory(Path directory) throws IOException {
+        if (!Files.readAttributes(directory, BasicFileAttributes.class).isDirectory()) {
+            throw new NotDirectoryException(directory.toString());
+        }
+        return directory;
     }
 
     private void line(String format, @Nullable Object... values) {

@@ -54,7 +54,7 @@ public final class OtherJvmCheck {
             warn(
                     SKIPPED + "another JVM cannot create " + machineClass.getName() + " as the supplier does",
                     "use a method reference, or a lambda that captures only serializable values, in a package that is"
-                            + " open to io.paxos; "
+                            + " open to io.paxos.simulation; "
                             + OPT_OUT);
             return;
         }
