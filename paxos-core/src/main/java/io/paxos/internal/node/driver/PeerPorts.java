@@ -20,7 +20,7 @@ public interface PeerPorts {
         return Set.of();
     }
 
-    /** See {@link io.paxos.transport.Transport#connectionTo}. */
+    /** See {@code TransportExtensions.connectionTo}. */
     default Optional<MemberAddress> connectionTo(NodeId peer) {
         return Optional.empty();
     }
@@ -35,7 +35,7 @@ public interface PeerPorts {
         return false;
     }
 
-    /** See {@link io.paxos.transport.Transport#addressHints}. */
+    /** See {@code TransportExtensions.addressHints}. */
     default void setAddressHints(Map<NodeId, String> addresses) {}
 
     /** Returns the addresses that an earlier process has stored in this directory. */

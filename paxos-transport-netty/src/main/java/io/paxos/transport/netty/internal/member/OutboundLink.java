@@ -273,7 +273,7 @@ public final class OutboundLink implements PeerConnector.Listener {
         }
     }
 
-    /** See {@link io.paxos.transport.Transport#connectionTo}. */
+    /** See {@code TransportExtensions.connectionTo}. */
     public @Nullable MemberAddress connectedProcess() {
         return connector.connectedProcess();
     }

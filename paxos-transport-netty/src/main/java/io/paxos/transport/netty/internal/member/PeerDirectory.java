@@ -46,7 +46,7 @@ public final class PeerDirectory {
         peersInLog = byNode;
     }
 
-    /** See {@link io.paxos.transport.Transport#addressHints}. */
+    /** See {@code TransportExtensions.addressHints}. */
     void updateHints(Map<NodeId, String> addresses) {
         hints = Map.copyOf(addresses);
     }
