@@ -8,7 +8,7 @@ import io.paxos.transport.Transport;
 /** The extensions of the Netty transport. */
 public interface NettyExtensions extends TransportExtensions {
 
-    /** @param transport the Netty transport, or a wrapper of it */
+    /** Returns the extensions of the Netty transport, or of a wrapper of it. */
     static NettyExtensions of(Transport transport) {
         return (NettyExtensions) transport.extensions();
     }

@@ -69,7 +69,11 @@ public final class DevelopmentCa {
         return issue(directory, node.toString(), names, now.minus(CLOCK_SKEW), now.plus(VALIDITY));
     }
 
-    /** @param names the certificate's subject alternative names: URIs, IP addresses and DNS names */
+    /**
+     * Issues a certificate with any names and any period.
+     *
+     * @param names the certificate's subject alternative names: URIs, IP addresses and DNS names
+     */
     public TlsFiles issue(Path directory, String subject, List<String> names, Instant from, Instant until)
             throws IOException {
         Files.createDirectories(directory);
