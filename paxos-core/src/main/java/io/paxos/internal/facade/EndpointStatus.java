@@ -19,6 +19,11 @@ public interface EndpointStatus {
     /** Returns a sentence for each problem that an operator should fix. The node stays ready. */
     List<String> problems();
 
+    /** Returns a sentence for each port that a setting opens to other machines. The default is none. */
+    default List<String> openPorts() {
+        return List.of();
+    }
+
     /** Returns the kinds of those {@link #problems} that would take effect at a restart. The default is none. */
     default Set<RestartHazard> restartHazards() {
         return Set.of();

@@ -7,6 +7,7 @@ import io.paxos.ReadLevel;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.session.SessionCensus;
 import io.paxos.internal.session.SessionReceiver;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -202,6 +203,11 @@ public interface SessionGateway extends ClientGateway {
      */
     default Runnable register(EndpointStatus endpoint) {
         return () -> {};
+    }
+
+    /** Returns the extensions of the node's transport, whose secret an endpoint shares. */
+    default TransportExtensions transportExtensions() {
+        return TransportExtensions.NONE;
     }
 
     /** Returns whether this node is no longer a member. Its clients should move to the {@link #leader}. */

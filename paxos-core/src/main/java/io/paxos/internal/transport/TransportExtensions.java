@@ -91,9 +91,14 @@ public interface TransportExtensions extends Transport.Extensions {
         return Map.of();
     }
 
-    /** Returns whether this transport refuses every connection without TLS. */
-    default boolean requiresTls() {
-        return false;
+    /** Returns the extensions of the transport that owns the sockets. They differ for a group's view of its host's. */
+    default TransportExtensions ofNetwork() {
+        return this;
+    }
+
+    /** Returns a sentence if a setting opens the member port to other machines. It must not block. */
+    default List<String> openPorts() {
+        return List.of();
     }
 
     /**

@@ -45,6 +45,7 @@ import io.paxos.transport.netty.internal.member.TransportLimits;
 import io.paxos.transport.netty.internal.member.TransportMetrics;
 import io.paxos.transport.netty.internal.member.TransportSettings;
 import io.paxos.transport.netty.internal.member.UntilClosed;
+import io.paxos.transport.netty.internal.tls.SecretSource;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -437,8 +438,8 @@ public final class NettyTransport implements Transport {
         }
 
         @Override
-        public boolean requiresTls() {
-            return tlsMode() == TlsMode.REQUIRED;
+        public Optional<SecretSource> secret() {
+            return Optional.ofNullable(settings.secret());
         }
 
         @Override

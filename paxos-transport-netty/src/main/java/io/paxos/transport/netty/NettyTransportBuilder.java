@@ -17,6 +17,7 @@ import io.paxos.transport.netty.internal.member.TlsSettings;
 import io.paxos.transport.netty.internal.member.TransportLimits;
 import io.paxos.transport.netty.internal.member.TransportSettings;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
+import io.paxos.transport.netty.internal.tls.SecretSource;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,6 +54,7 @@ public final class NettyTransportBuilder {
     private @Nullable Sockets sockets;
     private @Nullable EventLoopGroup eventLoopGroup;
     private @Nullable CredentialSource tlsSource;
+    private @Nullable SecretSource secret;
     private @Nullable TlsMode tlsMode;
     private int tlsReloadMillis = CertificateReloader.INTERVAL_MILLIS_DEFAULT;
     private InstantSource clock = InstantSource.system();
@@ -102,6 +104,27 @@ public final class NettyTransportBuilder {
      */
     public NettyTransportBuilder peers(String list) {
         peers.putAll(AddressList.parseByNode("peers", list));
+        return this;
+    }
+
+    /**
+     * Sets the cluster's secret, with which members recognize each other and encrypt. All nodes get the same value, from
+     * {@code paxos-kv secret}. The node's ports for clients use it too. A port that other machines can reach needs a
+     * secret, {@linkplain #tls(TlsFiles) own certificates}, or an explicit {@link #tlsMode}.
+     *
+     * <p>Default, unless own certificates are set: the environment variable {@code PAXOS_SECRET}, or the file that {@code
+     * PAXOS_SECRET_FILE} names.
+     *
+     * @param value one secret, or several between commas or line ends. The first one signs, and all are trusted
+     */
+    public NettyTransportBuilder secret(String value) {
+        secret = SecretSource.ofText("secret", Objects.requireNonNull(value, "secret"));
+        return this;
+    }
+
+    /** Like {@link #secret}, with the content of a file. The running transport reloads the file. */
+    public NettyTransportBuilder secretFile(Path file) {
+        secret = SecretSource.ofFile(Objects.requireNonNull(file, "secretFile"));
         return this;
     }
 
@@ -323,6 +346,7 @@ public final class NettyTransportBuilder {
                 loops,
                 eventLoopGroup,
                 loadTls(),
+                secret,
                 frameBytesMax != null ? frameBytesMax : TransportLimits.defaultCarriedBytesMax(),
                 plainByDefault));
     }

@@ -334,6 +334,11 @@ public final class NodeClientGateway implements SessionGateway {
     }
 
     @Override
+    public TransportExtensions transportExtensions() {
+        return TransportExtensions.of(configuration.transport());
+    }
+
+    @Override
     public boolean isRemoved() {
         return sessions.isRemoved();
     }

@@ -92,6 +92,11 @@ final class PlacementTransport extends SharedTransport {
     }
 
     @Override
+    public List<String> openPorts() {
+        return sharedExtensions.openPorts();
+    }
+
+    @Override
     public Set<RestartHazard> restartHazards() {
         return sharedExtensions.restartHazards();
     }

@@ -64,8 +64,8 @@ abstract sealed class SharedTransport implements Transport, TransportExtensions,
     }
 
     @Override
-    public final boolean requiresTls() {
-        return sharedExtensions.requiresTls();
+    public final TransportExtensions ofNetwork() {
+        return sharedExtensions;
     }
 
     @Override

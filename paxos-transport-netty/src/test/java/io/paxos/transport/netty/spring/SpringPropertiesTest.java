@@ -14,13 +14,14 @@ import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.ReplicatedLog;
 import io.paxos.internal.facade.RunningServers;
-import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
+import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.TlsFiles;
+import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.admin.AdminServer;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.PaxosClient;
@@ -168,9 +169,9 @@ class SpringPropertiesTest extends SpringFixture {
         });
         properties.put("paxos.tls-bundle", "members");
         PaxosNode node = startNode();
-        assertTrue(
-                TransportExtensions.of(RunningServers.of(node).configuration().transport())
-                        .requiresTls());
+        assertEquals(
+                TlsMode.REQUIRED,
+                ((NettyTransport) RunningServers.of(node).configuration().transport()).tlsMode());
         eventually("a healthy node", () -> node.health().reasons().isEmpty());
 
         bundles.updateBundle("members", bundleOf(ca.issue(home, new ClusterId("bank"), new NodeId(2))));

@@ -8,6 +8,7 @@ import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.tls.SecretSource;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +39,7 @@ public record TransportSettings(
         @Nullable EventLoopGroup eventLoopGroup,
         @Nullable EventLoopGroup givenGroup,
         @Nullable TlsSettings tls,
+        @Nullable SecretSource secret,
         int carriedBytesMax,
         boolean plainByDefault) {
 

@@ -19,20 +19,23 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
+import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import javax.security.auth.x500.X500Principal;
 
-/** Encodes and signs the X.509 certificates (RFC 5280) of a {@code DevelopmentCa}. The JDK has no API for this. */
-public record CertificateEncoder(String issuer, KeyPair issuerKeys) {
+/** Encodes and signs the X.509 certificates (RFC 5280) of a small CA. The JDK has no API for this. */
+public record CertificateEncoder(X500Principal issuer, KeyPair issuerKeys) {
     private static final byte[] ECDSA_WITH_SHA256 = encode(SEQUENCE, oid("2a8648ce3d040302"));
     private static final byte[] BASIC_CONSTRAINTS = oid("551d13");
     private static final byte[] SUBJECT_ALT_NAME = oid("551d11");
@@ -55,7 +58,29 @@ public record CertificateEncoder(String issuer, KeyPair issuerKeys) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    public byte[] encodeCa(String subject, PublicKey key, Instant from, Instant until) throws GeneralSecurityException {
+    /** Creates a key pair of the kind with which this class signs. */
+    public static KeyPair newKeys() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp256r1"));
+        return generator.generateKeyPair();
+    }
+
+    public static X500Principal nameOf(String commonName) {
+        return new X500Principal("CN=" + commonName);
+    }
+
+    static String pemOf(String label, byte[] der) {
+        String base64 = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
+        return "-----BEGIN " + label + "-----\n" + base64 + "\n-----END " + label + "-----\n";
+    }
+
+    /** Returns the issuer's own certificate. */
+    public byte[] encodeCa(Instant from, Instant until) throws GeneralSecurityException {
+        return encodeCa(issuer, issuerKeys.getPublic(), from, until);
+    }
+
+    public byte[] encodeCa(X500Principal subject, PublicKey key, Instant from, Instant until)
+            throws GeneralSecurityException {
         byte[] caConstraint = encode(SEQUENCE, BASIC_CONSTRAINTS, TRUE, encode(OCTET_STRING, encode(SEQUENCE, TRUE)));
         return sign(subject, key, from, until, CERTIFICATE_AND_CRL_SIGNING, caConstraint);
     }
@@ -68,10 +93,11 @@ public record CertificateEncoder(String issuer, KeyPair issuerKeys) {
                 encode(SEQUENCE, SUBJECT_ALT_NAME, encode(OCTET_STRING, encode(SEQUENCE, encodedNames)));
         byte[] usages =
                 encode(SEQUENCE, EXTENDED_KEY_USAGE, encode(OCTET_STRING, encode(SEQUENCE, SERVER_AUTH, CLIENT_AUTH)));
-        return sign(subject, key, from, until, DIGITAL_SIGNATURE, alternativeNames, usages);
+        return sign(nameOf(subject), key, from, until, DIGITAL_SIGNATURE, alternativeNames, usages);
     }
 
-    private byte[] sign(String subject, PublicKey key, Instant from, Instant until, byte[] usage, byte[]... others)
+    private byte[] sign(
+            X500Principal subject, PublicKey key, Instant from, Instant until, byte[] usage, byte[]... others)
             throws GeneralSecurityException {
         byte[] ownIdentifier = encode(OCTET_STRING, identifierOf(key));
         byte[] issuerIdentifier = encode(SEQUENCE, encode(IMPLICIT, identifierOf(issuerKeys.getPublic())));
@@ -84,9 +110,9 @@ public record CertificateEncoder(String issuer, KeyPair issuerKeys) {
                 VERSION_3,
                 encode(INTEGER, new BigInteger(SERIAL_BITS, new SecureRandom()).toByteArray()),
                 ECDSA_WITH_SHA256,
-                new X500Principal("CN=" + issuer).getEncoded(),
+                issuer.getEncoded(),
                 encode(SEQUENCE, encodeTime(from), encodeTime(until)),
-                new X500Principal("CN=" + subject).getEncoded(),
+                subject.getEncoded(),
                 key.getEncoded(),
                 encode(EXPLICIT | 3, encode(SEQUENCE, extensions.toArray(byte[][]::new))));
         Signature signature = Signature.getInstance("SHA256withECDSA");

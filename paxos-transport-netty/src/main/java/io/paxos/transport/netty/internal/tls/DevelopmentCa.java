@@ -11,12 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
-import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
 
 /**
@@ -37,11 +34,11 @@ public final class DevelopmentCa {
     private final byte[] certificate;
 
     private DevelopmentCa() throws GeneralSecurityException {
-        KeyPair keys = newKeys();
+        KeyPair keys = CertificateEncoder.newKeys();
         String name = "Development CA " + Long.toHexString(new SecureRandom().nextLong());
-        encoder = new CertificateEncoder(name, keys);
+        encoder = new CertificateEncoder(CertificateEncoder.nameOf(name), keys);
         Instant now = Instant.now();
-        certificate = encoder.encodeCa(name, keys.getPublic(), now.minus(CLOCK_SKEW), now.plus(CA_VALIDITY));
+        certificate = encoder.encodeCa(now.minus(CLOCK_SKEW), now.plus(CA_VALIDITY));
     }
 
     /**
@@ -78,7 +75,7 @@ public final class DevelopmentCa {
             throws IOException {
         Files.createDirectories(directory);
         try {
-            KeyPair memberKeys = newKeys();
+            KeyPair memberKeys = CertificateEncoder.newKeys();
             byte[] memberCertificate = encoder.encodeMember(subject, names, memberKeys.getPublic(), from, until);
             return new TlsFiles(
                     write(directory, subject + ".crt", "CERTIFICATE", memberCertificate),
@@ -93,19 +90,11 @@ public final class DevelopmentCa {
         }
     }
 
-    private static KeyPair newKeys() throws GeneralSecurityException {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-        generator.initialize(new ECGenParameterSpec("secp256r1"));
-        return generator.generateKeyPair();
-    }
-
     /** Writes through a temporary file, which the JDK creates with permissions for the owner only. */
     private static Path write(Path directory, String name, String label, byte[] der) throws IOException {
-        String base64 = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
         Path temporary = Files.createTempFile(directory, name, ".new");
         try {
-            Files.writeString(
-                    temporary, "-----BEGIN " + label + "-----\n" + base64 + "\n-----END " + label + "-----\n");
+            Files.writeString(temporary, CertificateEncoder.pemOf(label, der));
             return Files.move(temporary, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(temporary);

@@ -41,8 +41,8 @@ public record SampleCa(String name, KeyPair keys, String pem, Instant expiry) {
     SampleCa certify(String subject, KeyPair subjectKeys, int days) throws IOException {
         Instant until = inDays(days);
         try {
-            byte[] der =
-                    new CertificateEncoder(name, keys).encodeCa(subject, subjectKeys.getPublic(), Instant.EPOCH, until);
+            byte[] der = new CertificateEncoder(CertificateEncoder.nameOf(name), keys)
+                    .encodeCa(CertificateEncoder.nameOf(subject), subjectKeys.getPublic(), Instant.EPOCH, until);
             return new SampleCa(subject, subjectKeys, pem("CERTIFICATE", der), until);
         } catch (GeneralSecurityException failed) {
             throw new IOException(failed);
@@ -56,7 +56,7 @@ public record SampleCa(String name, KeyPair keys, String pem, Instant expiry) {
     Issued issue(KeyPair own, int days, String... names) throws IOException {
         Instant until = inDays(days);
         try {
-            byte[] der = new CertificateEncoder(name, keys)
+            byte[] der = new CertificateEncoder(CertificateEncoder.nameOf(name), keys)
                     .encodeMember("node", List.of(names), own.getPublic(), Instant.EPOCH, until);
             return new Issued(
                     pem("CERTIFICATE", der), pem("PRIVATE KEY", own.getPrivate().getEncoded()), until);

@@ -103,7 +103,7 @@ class TlsCredentialsTest {
     void certificateThatIsNotValidYetWaitsForItsTime() throws Exception {
         KeyPair keys = SampleCa.newKeys();
         SampleCa.Issued current = root.issue(keys, 9, "localhost");
-        byte[] der = new CertificateEncoder(root.name(), root.keys())
+        byte[] der = new CertificateEncoder(CertificateEncoder.nameOf(root.name()), root.keys())
                 .encodeMember("node", List.of("localhost"), keys.getPublic(), current.expiry(), root.expiry());
         String next = "-----BEGIN CERTIFICATE-----\n" + Base64.getEncoder().encodeToString(der)
                 + "\n-----END CERTIFICATE-----\n";
