@@ -3,6 +3,9 @@ package io.paxos.examples.cli;
 
 import io.netty.util.NetUtil;
 import io.paxos.transport.netty.internal.connect.FailureText;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.stream.Stream;
 
 /** Checks the form of an option that names a host. A name that cannot be resolved may still appear later. */
 public final class OptionHost {
@@ -14,6 +17,15 @@ public final class OptionHost {
         if (!host.matches("[\\w.-]+") && !(NetUtil.isValidIpV6Address(host) && host.matches("[\\w:.%\\[\\]-]+"))) {
             throw new BadFlagException(option + ": '" + FailureText.printable(host)
                     + "' is not a host name or an IP address; write it without a port, quotes or a comment");
+        }
+    }
+
+    /** Returns whether a port on this host would listen on another address than loopback. */
+    public static boolean isReachableByOthers(String host) {
+        try {
+            return !Stream.of(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
+        } catch (UnknownHostException unknown) {
+            return true; // the name may exist when the server binds its port
         }
     }
 }

@@ -7,12 +7,14 @@ import ch.qos.logback.classic.spi.ThrowableProxy;
 import io.paxos.PaxosException;
 import io.paxos.examples.admin.JsonLogLayout;
 import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.examples.lockcli.ServeCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -25,6 +27,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Prints why a command failed, in one line. With {@code --log-format json}, that line is a JSON object. */
 record FailureReporter(ArgumentFiles arguments, OptionVariables variables)
         implements IParameterExceptionHandler, IExecutionExceptionHandler {
+
+    /** The commands that a service manager restarts. */
+    private static final Set<Class<?>> NODE_COMMANDS =
+            Set.of(ServerCommand.class, WitnessCommand.class, ServeCommand.class);
 
     @Override
     public int handleParseException(ParameterException e, String[] unexpanded) {
@@ -39,8 +45,7 @@ record FailureReporter(ArgumentFiles arguments, OptionVariables variables)
         boolean isExpected = e instanceof OperatorException || e instanceof PaxosException || e instanceof IOException;
         String reason = oneLine(e);
         print(command, reason + arguments.describeSources() + variables.explain(reason), isExpected ? null : e);
-        return (command.getCommand() instanceof ServerCommand || command.getCommand() instanceof WitnessCommand)
-                        && LastingFailure.isLasting(e)
+        return NODE_COMMANDS.contains(command.getCommandSpec().userObject().getClass()) && LastingFailure.isLasting(e)
                 ? LastingFailure.EXIT_CODE
                 : command.getCommandSpec().exitCodeOnExecutionException();
     }

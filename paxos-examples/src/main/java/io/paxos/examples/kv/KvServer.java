@@ -145,7 +145,6 @@ public final class KvServer implements AutoCloseable {
             server.close();
             throw thrown;
         }
-        tls.adviseIfUnprotected(transport);
         LOG.info("{}: member sockets use {}", settings.id(), Sockets.preferred().equals(Sockets.NIO) ? "NIO" : "epoll");
         LOG.info(
                 "{}: clients connect to {}:{}",

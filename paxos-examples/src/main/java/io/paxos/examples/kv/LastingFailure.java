@@ -5,14 +5,15 @@ import io.paxos.NodeStartException;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.internal.facade.StartFailures;
 
-/** A failure of {@code server} after which a restart would fail again or do harm. It has its own exit code. */
+/** A failure of a node after which a restart would fail again or do harm. It has its own exit code. */
 public final class LastingFailure extends OperatorException {
     private static final long serialVersionUID = 1;
 
-    static final int EXIT_CODE = StartFailures.EXIT_CODE;
+    public static final int EXIT_CODE = StartFailures.EXIT_CODE;
 
     /** The paragraph for {@code --help}. */
-    static final String HELP = "Exit codes: 1 failed, a restart can help; 2 wrong arguments; 4 failed, do not restart.";
+    public static final String HELP =
+            "Exit codes: 1 failed, a restart can help; 2 wrong arguments; 4 failed, do not restart.";
 
     public LastingFailure(String message) {
         super(message);

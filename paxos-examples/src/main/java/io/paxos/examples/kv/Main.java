@@ -16,6 +16,7 @@ import io.paxos.examples.consumer.LogCommand;
 import io.paxos.examples.demo.DemoCommand;
 import io.paxos.examples.journal.JournalCommand;
 import io.paxos.examples.lockcli.LockCli;
+import io.paxos.examples.login.SecretCommand;
 import io.paxos.examples.login.UserCommand;
 import io.paxos.examples.simulate.SimulateCommand;
 import java.util.Collections;
@@ -57,6 +58,7 @@ public final class Main {
             TransferCommand.class,
             ConfirmCommand.class,
             FailedCommandCli.class,
+            SecretCommand.class,
             UserCommand.class,
             BackupCommand.class,
             RestoreCommand.class,

@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
             "",
             "Example:",
             "  paxos-kv server --id n1 --cluster n1=10.0.0.1:7101,n2=10.0.0.2:7101,n3=10.0.0.3:7101 \\",
-            "                  --data /var/lib/paxos-kv --port 7001"
+            "                  --cluster-secret-file cluster.secret --data /var/lib/paxos-kv --port 7001"
         })
 public final class ServerCommand implements Callable<Integer> {
 
@@ -312,6 +312,7 @@ public final class ServerCommand implements Callable<Integer> {
                     "--client-port: " + clientPort + " is already the Redis port or the member port");
         }
         admin.apply(List.of(port, clientPort, bound.port()));
+        tls.requireCredential(bound);
         return ownAddress;
     }
 

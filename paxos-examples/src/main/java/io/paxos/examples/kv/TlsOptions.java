@@ -2,18 +2,29 @@
 package io.paxos.examples.kv;
 
 import io.paxos.examples.cli.BadFlagException;
+import io.paxos.examples.cli.OptionHost;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.TlsMode;
+import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import io.paxos.transport.netty.internal.tls.CredentialFiles;
-import java.net.InetSocketAddress;
+import io.paxos.transport.netty.internal.tls.SecretSource;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
-/** The options of {@code server} for TLS between members. */
-final class TlsOptions {
+/** The options for the cluster's secret, and for TLS between members. */
+public final class TlsOptions {
+
+    /** The end of each message that asks for the secret. */
+    static final String SECRET_ADVICE = "create the cluster's secret with `" + ClusterSecret.COMMAND
+            + "`, and give the same file to each node with --cluster-secret-file";
+
+    @Option(names = "--cluster-secret-file", paramLabel = "FILE")
+    private @Nullable Path secretFile;
 
     @Option(names = "--tls-certificate", paramLabel = "FILE")
     private @Nullable Path certificate;
@@ -27,19 +38,62 @@ final class TlsOptions {
     @Option(names = "--member-tls", paramLabel = "MODE", descriptionKey = "tls.member-tls")
     private @Nullable TlsMode mode;
 
-    /** Checks that the three files are given together, and that a mode with TLS has them. */
-    void validate() {
-        boolean needsFiles = mode == null ? certificate != null || key != null || ca != null : mode != TlsMode.OFF;
+    /** Checks that the three files are given together. */
+    public void validate() {
+        boolean hasFile = certificate != null || key != null || ca != null;
         String missing =
                 certificate == null ? "--tls-certificate" : key == null ? "--tls-key" : ca == null ? "--tls-ca" : null;
-        if (needsFiles && missing != null) {
+        if (hasFile && mode != TlsMode.OFF && missing != null) {
             throw new BadFlagException(
-                    missing + ": missing; TLS between members needs --tls-certificate, --tls-key and --tls-ca");
+                    missing + ": missing; own certificates need --tls-certificate, --tls-key and --tls-ca");
+        }
+    }
+
+    /**
+     * Returns the secret of the option, or else of the transport's variables. Returns null if the node has none.
+     *
+     * @throws LastingFailure if the secret is unusable
+     */
+    @Nullable
+    SecretSource loadSecret() throws LastingFailure {
+        try {
+            SecretSource source = secretFile != null
+                    ? SecretSource.ofFile(secretFile)
+                    : certificate != null
+                            ? null
+                            : SecretSource.ofEnvironment(System.getenv()).orElse(null);
+            if (source != null) {
+                var unused = source.read();
+            }
+            return source;
+        } catch (IOException unusable) {
+            throw new LastingFailure((secretFile == null ? "" : "--cluster-secret-file: ") + unusable.getMessage());
+        }
+    }
+
+    /**
+     * Refuses a member port that lacks its credential. The transport has the same rule, but it names Java methods, and
+     * a store may have written to the directory by then.
+     */
+    public void requireCredential(Address bound) throws LastingFailure {
+        if (loadSecret() != null || certificate != null || mode == TlsMode.OFF) {
+            return;
+        }
+        if (mode != null) {
+            throw new BadFlagException(
+                    "--member-tls " + mode.name().toLowerCase(Locale.ROOT) + " needs a secret; " + SECRET_ADVICE);
+        }
+        if (OptionHost.isReachableByOthers(bound.host())) {
+            throw new LastingFailure("other machines can reach the member port " + bound + ", so it needs a secret; "
+                    + SECRET_ADVICE + ". To leave the port open, as in a service mesh, set --member-tls off");
         }
     }
 
     /** Builds the transport with these options. This step reads the TLS files. */
-    NettyTransport build(NettyTransportBuilder builder) {
+    public NettyTransport build(NettyTransportBuilder builder) {
+        if (secretFile != null) {
+            builder.secretFile(secretFile);
+        }
         if (certificate != null && key != null && ca != null) {
             builder.tls(certificate, key, ca);
         }
@@ -47,19 +101,6 @@ final class TlsOptions {
             builder.tlsMode(mode);
         }
         return builder.build();
-    }
-
-    /** If the port is unprotected, logs which options to set. The transport's own warning names only Java methods. */
-    void adviseIfUnprotected(NettyTransport transport) {
-        InetSocketAddress address = transport.localAddress();
-        if (mode == null
-                && certificate == null
-                && address != null
-                && !address.getAddress().isLoopbackAddress()) {
-            LoggerFactory.getLogger(TlsOptions.class)
-                    .warn("to authenticate members, set --tls-certificate, --tls-key and --tls-ca; on a trusted"
-                            + " network, set --member-tls off");
-        }
     }
 
     /** Returns the node's certificate and key without the CAs, or null if they are not set. */

@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
             "",
             "Example:",
             "  paxos-kv witness --id n3 --cluster n1=10.0.0.1:7101,n2=10.0.1.1:7101,n3=10.0.2.1:7101 \\",
-            "                   --data /var/lib/paxos-witness"
+            "                   --cluster-secret-file cluster.secret --data /var/lib/paxos-witness"
         })
 final class WitnessCommand implements Callable<Integer> {
 
@@ -115,7 +115,6 @@ final class WitnessCommand implements Callable<Integer> {
         try {
             NettyTransport transport =
                     tls.build(deployment.applyTo(NettyTransport.builder().peers(peers)));
-            tls.adviseIfUnprotected(transport);
             try (PaxosServer server =
                     founding.isEnabled() ? startHost(members, transport) : startNode(members, transport)) {
                 return serve(server);
@@ -142,9 +141,9 @@ final class WitnessCommand implements Callable<Integer> {
         time.validate(protocol);
         OptionVariables.warnAboutUnknown(System.getenv(), spec);
         tls.validate();
-        admin.apply(List.of(deployment
-                .listenAddressOr(Objects.requireNonNullElse(listed, advertise))
-                .port()));
+        Address bound = deployment.listenAddressOr(Objects.requireNonNullElse(listed, advertise));
+        admin.apply(List.of(bound.port()));
+        tls.requireCredential(bound);
         boolean isFirstStart = deployment.checkDirectory(data, founding.isEnabled());
         join |= founding.mustJoin(members, isFirstStart);
         return members;

@@ -5,11 +5,13 @@ import io.paxos.NodeBuilder;
 import io.paxos.PaxosNode;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** One node of the lock service. It shows everything that an application needs to serve remote clients. */
@@ -21,6 +23,16 @@ public record LockServer(PaxosNode node, NettyClientEndpoint endpoint) implement
      * @param members the address of each voter for the other members, as {@code host:port}
      */
     public static NodeBuilder nodeOf(String clusterName, NodeId id, Map<NodeId, String> members, Path directory) {
+        return nodeOf(clusterName, id, members, directory, NettyTransportBuilder::build);
+    }
+
+    /** @param newTransport adds settings such as the cluster's secret, and builds the transport */
+    public static NodeBuilder nodeOf(
+            String clusterName,
+            NodeId id,
+            Map<NodeId, String> members,
+            Path directory,
+            Function<NettyTransportBuilder, NettyTransport> newTransport) {
         List<NodeId> voters = members.keySet().stream().sorted().toList();
         String peers =
                 voters.stream().map(voter -> voter + "=" + members.get(voter)).collect(Collectors.joining(","));
@@ -33,7 +45,7 @@ public record LockServer(PaxosNode node, NettyClientEndpoint endpoint) implement
                 .voters(voters)
                 .directory(directory)
                 .formatIfEmpty(true)
-                .transport(NettyTransport.builder().peers(peers).build())
+                .transport(newTransport.apply(NettyTransport.builder().peers(peers)))
                 .stateMachine(new LockTable());
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.lockcli;
 
+import static io.paxos.examples.cli.BadFlagException.readFlags;
+
 import io.paxos.NodeBuilder;
 import io.paxos.NodeEnd;
 import io.paxos.examples.admin.AdminOptions;
@@ -8,9 +10,12 @@ import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.FormerRejoinOption;
 import io.paxos.examples.cli.Subcommand;
+import io.paxos.examples.kv.LastingFailure;
+import io.paxos.examples.kv.TlsOptions;
 import io.paxos.examples.lock.LockServer;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.admin.AdminServer;
+import io.paxos.transport.netty.internal.connect.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,8 +28,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "serve",
         sortOptions = false,
-        description = "Runs one node of a lock service. The first start of a cluster needs all nodes.")
-final class ServeCommand extends Subcommand implements Callable<Integer> {
+        description = "Runs one node of a lock service. The first start of a cluster needs all nodes.",
+        footer = {"", LastingFailure.HELP})
+public final class ServeCommand extends Subcommand implements Callable<Integer> {
 
     @Option(names = "--id", required = true, paramLabel = "ID")
     private String id = "";
@@ -51,12 +57,20 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
     private FormerRejoinOption rejoin = new FormerRejoinOption();
 
     @Mixin
+    private TlsOptions tls = new TlsOptions();
+
+    @Mixin
     AdminOptions admin = new AdminOptions();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws IOException, InterruptedException, LastingFailure {
         rejoin.refuse();
         admin.apply(List.of(port));
+        tls.validate();
+        Address own = readFlags(() -> ClusterOption.parse(cluster).addresses().get(NodeId.parse(id)));
+        if (own != null) {
+            tls.requireCredential(own);
+        }
         try (AdminServer adminServer =
                         admin.isEnabled() ? admin.open(builder -> builder.application("paxos-lock")) : null;
                 LockServer server = LockServer.start(nodeSettings(), host, port)) {
@@ -69,7 +83,7 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
             if (end.failed()) {
                 err().println(id + " stopped: " + end.reason());
             }
-            return end.failed() ? 1 : 0;
+            return !end.failed() ? 0 : server.node().needsOperator() ? LastingFailure.EXIT_CODE : 1;
         } catch (IllegalArgumentException e) {
             throw new BadFlagException(e.getMessage());
         }
@@ -80,7 +94,8 @@ final class ServeCommand extends Subcommand implements Callable<Integer> {
                         clusterName,
                         NodeId.parse(id),
                         ClusterOption.parse(cluster).addressTexts(),
-                        data)
+                        data,
+                        tls::build)
                 .join(join);
     }
 }

@@ -5,14 +5,19 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.internal.base.PlainText;
+import io.paxos.internal.storage.PortableFiles;
+import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.connect.SmallFiles;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Reads small files with secrets, as editors save them. No message shows the content. */
+/** Reads and creates small files with secrets. No message shows the content. */
 public final class SecretText {
 
     private static final int BYTES_MAX = 1 << 20;
@@ -45,6 +50,31 @@ public final class SecretText {
                 password.getBytes(UTF_8).length <= ClientMessage.Login.PASSWORD_BYTES_MAX,
                 "the password is longer than " + ClientMessage.Login.PASSWORD_BYTES_MAX + " bytes");
         return password;
+    }
+
+    /**
+     * Creates a file that only its owner may read. It never replaces a file.
+     *
+     * @param adviceIfExists the end of the message if the file exists
+     */
+    static void create(Path file, String text, String adviceIfExists) throws IOException {
+        try {
+            Files.createFile(file, ownerOnly(file));
+        } catch (FileAlreadyExistsException exists) {
+            throw new IOException(file + ": exists already; " + adviceIfExists, exists);
+        } catch (IOException failed) {
+            throw cannotWrite(file, failed);
+        }
+        try {
+            Files.writeString(file, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        } catch (IOException failed) {
+            PortableFiles.deleteIfExists(file);
+            throw cannotWrite(file, failed);
+        }
+    }
+
+    static IOException cannotWrite(Path file, IOException cause) {
+        return new IOException("cannot write " + file + ": " + FailureText.of(cause), cause);
     }
 
     /** Returns the attributes of a new file that only its owner may read and write. */

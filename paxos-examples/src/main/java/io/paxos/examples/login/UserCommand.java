@@ -11,10 +11,8 @@ import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.internal.base.PlainText;
 import io.paxos.internal.storage.PortableFiles;
-import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -85,7 +83,8 @@ public final class UserCommand extends Subcommand {
         byte[] addition = file == null ? new byte[0] : additionOf(user, file);
         // The password is stored first, because a user without a known password is useless.
         if (newPassword != null && newPasswordFile != null) {
-            storePassword(newPassword, newPasswordFile);
+            // No line end, because some programs would take it as a part of the password.
+            SecretText.create(newPasswordFile, newPassword, "choose another file, or use it with --password-file");
         } else if (newPassword != null) {
             print(newPassword, out);
         }
@@ -109,24 +108,6 @@ public final class UserCommand extends Subcommand {
         checkIo(
                 !out.checkError() && !System.out.checkError(),
                 "cannot write to standard output; the user was not added");
-    }
-
-    /** Writes no line end, because some programs would take it as a part of the password. */
-    private static void storePassword(String password, Path file) throws IOException {
-        try {
-            Files.createFile(file, SecretText.ownerOnly(file));
-        } catch (FileAlreadyExistsException exists) {
-            throw new IOException(
-                    file + ": exists already; choose another file, or use it with --password-file", exists);
-        } catch (IOException failed) {
-            throw cannotWrite(file, failed);
-        }
-        try {
-            Files.writeString(file, password, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-        } catch (IOException failed) {
-            PortableFiles.deleteIfExists(file);
-            throw cannotWrite(file, failed);
-        }
     }
 
     /** Hex digits need no quoting in a URL, a shell or a configuration file. */
@@ -162,11 +143,7 @@ public final class UserCommand extends Subcommand {
             }
             Files.write(file, addition, StandardOpenOption.APPEND);
         } catch (IOException failed) {
-            throw cannotWrite(file, failed);
+            throw SecretText.cannotWrite(file, failed);
         }
-    }
-
-    private static IOException cannotWrite(Path file, IOException cause) {
-        return new IOException("cannot write " + file + ": " + FailureText.of(cause), cause);
     }
 }

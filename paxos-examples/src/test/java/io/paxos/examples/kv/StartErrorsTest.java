@@ -25,7 +25,8 @@ class StartErrorsTest {
     @Test
     void incompleteTlsOptionsAndMissingFilesAreNamed() throws IOException {
         String absent = home.resolve("absent.pem").toString();
-        assertFails(2, "--tls-certificate: missing", server("--member-tls", "required"));
+        assertFails(2, "--member-tls required needs a secret", server("--member-tls", "required"));
+        assertFails(2, "--tls-certificate: missing", server("--tls-key", absent));
         assertFails(2, "--tls-ca: missing", server("--tls-certificate", absent, "--tls-key", absent));
         assertFails(2, "'on' is not off, optional or required", server("--member-tls", "on"));
         assertFails(
