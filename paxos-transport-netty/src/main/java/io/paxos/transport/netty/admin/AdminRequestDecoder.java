@@ -19,6 +19,9 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,14 +35,21 @@ final class AdminRequestDecoder extends MessageToMessageDecoder<HttpObject> {
 
     private static final int BODY_BYTES_MAX = 16 << 10;
 
+    /** A request through a proxy also names the server. */
+    private static final Pattern ABSOLUTE_TARGET = Pattern.compile("(?i)^https?://([^/]++)");
+
+    private final Predicate<String> hosts;
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
     private @Nullable HttpRequest head;
     private boolean isDone;
 
-    private AdminRequestDecoder() {}
+    private AdminRequestDecoder(Predicate<String> hosts) {
+        this.hosts = hosts;
+    }
 
-    static AdminRequestDecoder addTo(ChannelPipeline pipeline) {
-        var decoder = new AdminRequestDecoder();
+    /** @param hosts accepts the hosts that a request may name, each with an optional port */
+    static AdminRequestDecoder addTo(ChannelPipeline pipeline, Predicate<String> hosts) {
+        var decoder = new AdminRequestDecoder(hosts);
         pipeline.addLast(new HttpRequestDecoder(HEAD_BYTES_MAX, HEAD_BYTES_MAX, BODY_BYTES_MAX), decoder);
         return decoder;
     }
@@ -68,7 +78,12 @@ final class AdminRequestDecoder extends MessageToMessageDecoder<HttpObject> {
             return HttpReply.text("431 Request Header Fields Too Large", "the request exceeds 32 KiB");
         }
         if (request == null || part.decoderResult().isFailure() || !isServed(request)) {
-            return HttpReply.text("400 Bad Request", "the request is malformed; this port speaks HTTP/1.1 without TLS");
+            return HttpReply.text("400 Bad Request", "the request is malformed; this port speaks HTTP/1.1");
+        }
+        if (part instanceof HttpRequest && !namesOnlyThisServer(request)) {
+            return HttpReply.text(
+                    "403 Forbidden",
+                    "NOPERM this port is on loopback; use localhost or an IP address as the Host of the request");
         }
         if (!request.method().equals(HttpMethod.POST)) {
             return toAdminRequest(request);
@@ -86,9 +101,14 @@ final class AdminRequestDecoder extends MessageToMessageDecoder<HttpObject> {
         return request.protocolVersion().majorVersion() == 1 && pathOf(request).startsWith("/");
     }
 
-    /** A request through a proxy also names the server. */
+    private boolean namesOnlyThisServer(HttpRequest request) {
+        Matcher target = ABSOLUTE_TARGET.matcher(request.uri());
+        return (!target.find() || hosts.test(target.group(1)))
+                && request.headers().getAll(HttpHeaderNames.HOST).stream().allMatch(hosts);
+    }
+
     private static String pathOf(HttpRequest request) {
-        return new QueryStringDecoder(request.uri().replaceFirst("^http://[^/]++", "")).rawPath();
+        return new QueryStringDecoder(ABSOLUTE_TARGET.matcher(request.uri()).replaceFirst("")).rawPath();
     }
 
     /** A repeated header holds no valid secret. */

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +33,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdminRoutes implements HttpConnection.Routes {
 
-    private static final String PATHS = "the paths are /, /live, /ready, /admitted, /restartable, /info,"
-            + " /members, /hosts, /groups, /transactions, /metrics and /status";
+    private static final HttpReply NOT_FOUND = HttpReply.text(
+            "404 Not Found",
+            "the paths are /, /live, /ready, /admitted, /restartable, /info,"
+                    + " /members, /hosts, /groups, /transactions, /metrics and /status");
 
     /** Bounds the wait for a node that stops or hangs while it asks the other voters. */
     private static final int SURVEY_SECONDS_MAX = 5;
@@ -51,13 +54,14 @@ final class AdminRoutes implements HttpConnection.Routes {
         pages.everySecond(() -> Optional.ofNullable(attached.get()).ifPresent(AdminSubject::sample));
     }
 
-    void attach(PaxosServer server) {
+    AdminSubject attach(PaxosServer server) {
         var unused = RunningServers.of(server); // Refuses a fake now, and not at the first request.
         boolean needsTimers = settings.metrics() == null;
-        detach(attached.getAndSet(
-                server instanceof PaxosHost<?> host
-                        ? AttachedHost.of(host, needsTimers)
-                        : AttachedNode.of((PaxosNode) server, needsTimers)));
+        AdminSubject subject = server instanceof PaxosHost<?> host
+                ? AttachedHost.of(host, needsTimers)
+                : AttachedNode.of((PaxosNode) server, needsTimers);
+        detach(attached.getAndSet(subject));
+        return subject;
     }
 
     private static void detach(@Nullable AdminSubject previous) {
@@ -70,33 +74,34 @@ final class AdminRoutes implements HttpConnection.Routes {
     public CompletableFuture<HttpReply> answer(AdminRequest request, String client) {
         AdminSubject current = attached.get();
         boolean reads = request.method().equals("GET") || request.method().equals("HEAD");
-        if (ChangeRoutes.serves(request.path()) && !(reads && ChangeRoutes.lists(request.path()))) {
-            return changes.answer(request, client, current).thenApply(HttpReply::allowingPost);
+        AdminPath path = AdminPath.of(request.path()).orElse(null);
+        if (path != null && path.acceptsPost() && !(reads && path.isReadable())) {
+            return changes.answer(path, request, client, current).thenApply(HttpReply::allowingPost);
         }
-        return reads
-                ? read(request.path(), current)
-                : HttpReply.text("405 Method Not Allowed", "only GET and HEAD are supported")
-                        .now();
+        if (!reads) {
+            return HttpReply.text("405 Method Not Allowed", "only GET and HEAD are supported")
+                    .now();
+        }
+        return path == null ? NOT_FOUND.now() : read(path, request, current);
     }
 
-    private CompletableFuture<HttpReply> read(String path, @Nullable AdminSubject current) {
+    private CompletableFuture<HttpReply> read(AdminPath path, AdminRequest request, @Nullable AdminSubject current) {
         return switch (path) {
-            case "/live" ->
+            case LIVE ->
                 probe("live", AdminSettings.ownHealth(current), ServerHealth::live)
                         .now();
-            case "/ready" -> probes.build(() -> probe("ready", settings.health(current), ServerHealth::ready));
-            case "/admitted" -> probes.build(() -> checkAdmitted(current));
-            case "/restartable" ->
-                probes.begin(() -> restartObstacles(current).thenApply(AdminRoutes::checkRestartable));
-            case "/metrics" -> render("text/plain; version=0.0.4", () -> PrometheusText.of(current, settings));
-            case "/status" -> render("application/json", () -> info(current).json() + "\n");
-            case "/info" -> render("text/plain", () -> info(current).text());
-            case "/members", "/hosts", "/groups", "/transactions" ->
-                listings.begin(() -> ChangeRoutes.list(path, current));
-            default ->
-                path.equals("/") || (current instanceof AttachedHost && HostSections.isPathOfGroups(path))
-                        ? render("text/html", () -> page(path, current))
-                        : HttpReply.text("404 Not Found", PATHS).now();
+            case READY -> probes.build(() -> probe("ready", settings.health(current), ServerHealth::ready));
+            case ADMITTED -> probes.build(() -> checkAdmitted(current));
+            case RESTARTABLE -> probes.begin(() -> restartObstacles(current).thenApply(AdminRoutes::checkRestartable));
+            case METRICS -> render("text/plain; version=0.0.4", () -> PrometheusText.of(current, settings));
+            case STATUS -> render("application/json", () -> info(current).json() + "\n");
+            case INFO -> render("text/plain", () -> info(current).text());
+            case MEMBERS, HOSTS, GROUPS, TRANSACTIONS -> listings.begin(() -> ChangeRoutes.list(path, current));
+            case PAGE, GROUP_PAGES ->
+                path == AdminPath.PAGE || current instanceof AttachedHost
+                        ? render("text/html", () -> page(request.path(), current))
+                        : NOT_FOUND.now();
+            case LEADER, RELEASE, SNAPSHOT, FAILED_COMMAND, SKIP -> NOT_FOUND.now();
         };
     }
 
@@ -153,7 +158,8 @@ final class AdminRoutes implements HttpConnection.Routes {
     private static HttpReply checkRestartable(List<String> obstacles) {
         return obstacles.isEmpty()
                 ? HttpReply.text("200 OK", "restartable")
-                : HttpReply.unavailable(String.join("\n", obstacles));
+                : HttpReply.unavailable(
+                        obstacles.stream().map(PlainText::oneLine).collect(Collectors.joining("\n")));
     }
 
     private CompletableFuture<HttpReply> render(String type, Supplier<String> body) {

@@ -5,10 +5,12 @@ import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.NettyVersion;
+import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * Changes of the members or the leader need a {@linkplain AdminServerBuilder#secret secret}. The commands
  * {@code status}, {@code member}, {@code host}, {@code group}, {@code transfer} and {@code backup} of {@code paxos-kv}
  * accept the address {@code http://host:port}. {@code docs/one-log/monitoring.md} lists the paths for {@code GET}.
+ *
+ * <p>The port speaks plain HTTP, and also {@linkplain AdminServerBuilder#tls TLS} if it has a certificate or its node has
+ * a cluster secret. On loopback, it refuses a {@code Host} other than {@code localhost}, an IP address or its own host.
  *
  * <p>A change is a {@code POST} with the header {@code Authorization: Bearer SECRET}. The status is 200 or 202 for
  * success, and 400 or 409 for a refusal. After 503, the change was not sent. After 504, it may still take effect.
@@ -50,6 +55,7 @@ public final class AdminServer implements AutoCloseable {
 
     private final HttpListener listener;
     private final AdminRoutes routes;
+    private final AdminTls tls;
     private final InetSocketAddress localAddress;
 
     /** Returns a builder for a server at this address. Port 0 selects a free port. */
@@ -58,26 +64,33 @@ public final class AdminServer implements AutoCloseable {
         return new AdminServerBuilder(Address.checked("admin", host, port, 0));
     }
 
-    AdminServer(Address address, AdminSettings settings, @Nullable PaxosServer server) throws IOException {
+    AdminServer(
+            Address address, AdminSettings settings, @Nullable TlsCredentials credentials, @Nullable PaxosServer server)
+            throws IOException {
         InetSocketAddress resolved = address.resolveForBind();
         listener = new HttpListener();
         routes = new AdminRoutes(settings);
-        if (server != null) {
-            routes.attach(server);
-        }
+        tls = new AdminTls(address, credentials);
+        Predicate<String> hosts =
+                resolved.getAddress().isLoopbackAddress() ? new LocalNames(address.host())::contains : any -> true;
         try {
-            localAddress = listener.bind(resolved, routes);
+            if (server != null) {
+                attach(server);
+            }
+            localAddress = listener.bind(resolved, tls, hosts, routes);
             LOG.info("the status page is at http://{}/", new Address(address.host(), localAddress.getPort()));
         } catch (IOException failed) {
-            listener.close();
-            routes.close();
+            close();
             throw new IOException("cannot bind the admin port " + address + ": " + failed.getMessage(), failed);
+        } catch (RuntimeException refused) {
+            close();
+            throw refused;
         }
     }
 
     /** Serves this node or host from now on. It replaces any earlier one, as after a restart within the process. */
     public void attach(PaxosServer server) {
-        routes.attach(Objects.requireNonNull(server, "server"));
+        tls.attach(routes.attach(Objects.requireNonNull(server, "server")).node());
     }
 
     /**
@@ -98,6 +111,7 @@ public final class AdminServer implements AutoCloseable {
     @Override
     public void close() {
         listener.close();
+        tls.close();
         routes.close();
     }
 }

@@ -2,8 +2,13 @@
 package io.paxos.transport.netty.admin;
 
 import io.paxos.PaxosServer;
+import io.paxos.transport.netty.CredentialSource;
 import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.tls.CredentialFiles;
+import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Configures an {@link AdminServer}. Not thread-safe.
  *
  * <p>The server calls the suppliers for each request, on its own threads. A supplier that blocks delays the requests
- * that need it, but never {@code /live}.
+ * that need it, but never {@code /live}. Any client can read what the suppliers return, so return no user data.
  */
 public final class AdminServerBuilder {
 
@@ -30,6 +35,7 @@ public final class AdminServerBuilder {
     private @Nullable PaxosServer server;
     private @Nullable AdminSecret secret;
     private @Nullable Supplier<String> metrics;
+    private @Nullable TlsCredentials credentials;
 
     AdminServerBuilder(Address address) {
         this.address = address;
@@ -46,7 +52,7 @@ public final class AdminServerBuilder {
 
     /**
      * Allows changes to clients that send {@code Authorization: Bearer SECRET}. Default: no client can change anything.
-     * The port has no TLS, so send changes only over loopback or a trusted network.
+     * From another machine, send the secret over {@linkplain #tls TLS}.
      *
      * @param text 16 to 1,024 printable ASCII characters. White space at either end is ignored
      * @throws IllegalArgumentException also for null, and for a placeholder such as <code>$&#123;SECRET&#125;</code>
@@ -56,7 +62,33 @@ public final class AdminServerBuilder {
         return this;
     }
 
-    /** Adds a check that returns why the application is not ready. An exception counts as such a reason. */
+    /**
+     * Offers TLS with a certificate chain in any order, and an unencrypted private key. Reads both PEM files at once.
+     * The server reloads them each minute, and adds their expiry and problems to the node's metrics and health.
+     *
+     * <p>The same port still serves plain HTTP, for probes and Prometheus. Default: the port offers TLS once a node with
+     * a cluster secret is attached.
+     *
+     * @throws IllegalArgumentException if a file is missing or invalid, or the key belongs to no certificate
+     */
+    public AdminServerBuilder tls(Path certificateChain, Path privateKey) {
+        return tlsFrom(new CredentialFiles(certificateChain, privateKey, null));
+    }
+
+    /** Like {@link #tls}, with credentials that need not be files. */
+    public AdminServerBuilder tlsFrom(CredentialSource source) {
+        try {
+            credentials = TlsCredentials.load(Objects.requireNonNull(source, "source"), InstantSource.system());
+        } catch (IOException unusable) {
+            throw new IllegalArgumentException("tls: " + unusable.getMessage(), unusable);
+        }
+        return this;
+    }
+
+    /**
+     * Adds a check that returns why the application is not ready. An exception counts as such a reason. The reason then
+     * names only its class, and the log has its text.
+     */
     public AdminServerBuilder readiness(Supplier<List<String>> reasons) {
         obstacles.add(Objects.requireNonNull(reasons, "readiness"));
         return this;
@@ -126,6 +158,6 @@ public final class AdminServerBuilder {
                 List.copyOf(figures),
                 fields,
                 metrics);
-        return new AdminServer(address, settings, server);
+        return new AdminServer(address, settings, credentials, server);
     }
 }

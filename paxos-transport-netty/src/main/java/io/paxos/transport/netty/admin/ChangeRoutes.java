@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -35,23 +34,12 @@ import org.slf4j.LoggerFactory;
 record ChangeRoutes(@Nullable AdminSecret secret) {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
-    private static final Set<String> LISTINGS = Set.of("/members", "/hosts", "/groups", "/transactions");
-    private static final Set<String> ONLY_POST =
-            Set.of("/leader", "/release", "/snapshot", FailedCommandRoutes.SHOW, FailedCommandRoutes.SKIP);
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Pattern SPACES = Pattern.compile("\\s+");
 
-    static boolean serves(String path) {
-        return lists(path) || ONLY_POST.contains(path);
-    }
-
-    /** Returns whether the path also answers {@code GET}. */
-    static boolean lists(String path) {
-        return LISTINGS.contains(path);
-    }
-
-    CompletableFuture<HttpReply> answer(AdminRequest request, String client, @Nullable AdminSubject subject) {
+    CompletableFuture<HttpReply> answer(
+            AdminPath path, AdminRequest request, String client, @Nullable AdminSubject subject) {
         HttpReply refusal = refusalOf(request);
         if (refusal != null) {
             return refusal.now();
@@ -63,13 +51,12 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
                 .filter(word -> !word.isEmpty())
                 .toList();
         try {
-            if (request.path().equals(FailedCommandRoutes.SHOW)
-                    || request.path().equals(FailedCommandRoutes.SKIP)) {
-                return FailedCommandRoutes.answer(subject, request.path(), String.join(" ", words), client);
+            if (path == AdminPath.FAILED_COMMAND || path == AdminPath.SKIP) {
+                return FailedCommandRoutes.answer(subject, path, String.join(" ", words), client);
             }
             return subject instanceof AttachedHost host
-                    ? change(host, request.path(), words, client)
-                    : change((AttachedNode) subject, request.path(), words, client);
+                    ? change(host, path, words, client)
+                    : change((AttachedNode) subject, path, words, client);
         } catch (IllegalArgumentException invalid) {
             return HttpReply.text("400 Bad Request", "ERR INVALID " + invalid.getMessage())
                     .now();
@@ -77,27 +64,27 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
     }
 
     private static CompletableFuture<HttpReply> change(
-            AttachedNode node, String path, List<String> words, String client) {
+            AttachedNode node, AdminPath path, List<String> words, String client) {
         return switch (path) {
-            case "/members" ->
+            case MEMBERS ->
                 node.members().change(MemberRequest.parse(words), client).thenApply(ChangeRoutes::replyOf);
-            case "/release" -> confirmRelease(node.node(), words, client);
-            case "/leader" -> transfer(node.node(), words, client);
-            case "/snapshot" -> snapshot(node.node(), client).now();
+            case RELEASE -> confirmRelease(node.node(), words, client);
+            case LEADER -> transfer(node.node(), words, client);
+            case SNAPSHOT -> snapshot(node.node(), client).now();
             default -> replyOf(MemberReply.HAS_ONE_LOG).now();
         };
     }
 
     private static CompletableFuture<HttpReply> change(
-            AttachedHost host, String path, List<String> words, String client) {
+            AttachedHost host, AdminPath path, List<String> words, String client) {
         Function<LayoutRequest, CompletableFuture<HttpReply>> change =
                 request -> host.layout().change(request, client).thenApply(ChangeRoutes::replyOf);
         return switch (path) {
-            case "/hosts" -> change.apply(LayoutRequest.parseHost(words));
-            case "/groups" -> change.apply(LayoutRequest.parseGroup(words));
-            case "/transactions" -> change.apply(LayoutRequest.parseTransaction(words));
-            case "/release" -> confirmRelease(host.host(), words, client);
-            case "/snapshot" -> snapshotAll(host.host(), client).now();
+            case HOSTS -> change.apply(LayoutRequest.parseHost(words));
+            case GROUPS -> change.apply(LayoutRequest.parseGroup(words));
+            case TRANSACTIONS -> change.apply(LayoutRequest.parseTransaction(words));
+            case RELEASE -> confirmRelease(host.host(), words, client);
+            case SNAPSHOT -> snapshotAll(host.host(), client).now();
             default -> replyOf(MemberReply.HAS_GROUPS).now();
         };
     }
@@ -118,16 +105,16 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
     }
 
     /** Lists the members, hosts, groups or transactions. Any client may do that. */
-    static CompletableFuture<HttpReply> list(String path, @Nullable AdminSubject subject) {
+    static CompletableFuture<HttpReply> list(AdminPath path, @Nullable AdminSubject subject) {
         CompletableFuture<Optional<MemberListing>> listing;
         if (subject == null) {
             listing = CompletableFuture.completedFuture(Optional.empty());
-        } else if (subject instanceof AttachedNode node && path.equals("/members")) {
+        } else if (subject instanceof AttachedNode node && path == AdminPath.MEMBERS) {
             listing = node.members().list();
-        } else if (subject instanceof AttachedHost host && !path.equals("/members")) {
+        } else if (subject instanceof AttachedHost host && path != AdminPath.MEMBERS) {
             listing = switch (path) {
-                case "/hosts" -> host.layout().listHosts();
-                case "/groups" -> host.layout().listGroups();
+                case HOSTS -> host.layout().listHosts();
+                case GROUPS -> host.layout().listGroups();
                 default -> host.layout().listTransactions();
             };
         } else {

@@ -21,9 +21,6 @@ import org.slf4j.LoggerFactory;
 
 /** Shows and skips failed commands. Both need the secret, because a command is the application's data. */
 final class FailedCommandRoutes {
-    static final String SHOW = "/failed-command";
-    static final String SKIP = "/skip";
-
     private static final Logger AUDIT = LoggerFactory.getLogger("io.paxos.audit");
     private static final String GROUP = "(?:GROUP (?<group>[1-9][0-9]{0,6}) )?";
     private static final Pattern SHOW_BODY = Pattern.compile(GROUP, Pattern.CASE_INSENSITIVE);
@@ -33,15 +30,16 @@ final class FailedCommandRoutes {
     private FailedCommandRoutes() {}
 
     /** @throws IllegalArgumentException if the request is malformed */
-    static CompletableFuture<HttpReply> answer(AdminSubject subject, String path, String words, String client) {
-        Matcher body = (path.equals(SHOW) ? SHOW_BODY : SKIP_BODY).matcher(words.isEmpty() ? "" : words + " ");
+    static CompletableFuture<HttpReply> answer(AdminSubject subject, AdminPath path, String words, String client) {
+        boolean shows = path == AdminPath.FAILED_COMMAND;
+        Matcher body = (shows ? SHOW_BODY : SKIP_BODY).matcher(words.isEmpty() ? "" : words + " ");
         if (!body.matches()) {
-            String usage = path.equals(SHOW) ? "[GROUP N]" : "POSITION CHECKSUM [GROUP N] [FORCE | SERIES]";
+            String usage = shows ? "[GROUP N]" : "POSITION CHECKSUM [GROUP N] [FORCE | SERIES]";
             throw new IllegalArgumentException("expected " + usage);
         }
         int group = body.group("group") == null ? 0 : Integer.parseInt(body.group("group"));
         checkArgument(group == 0 || !(subject instanceof AttachedNode), "this server has one log, so name no group");
-        return path.equals(SHOW) ? show(subject, group, client).now() : skip(subject, group, body, client);
+        return shows ? show(subject, group, client).now() : skip(subject, group, body, client);
     }
 
     private static Map<Integer, PaxosNode> waitingIn(AdminSubject subject) {

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.ssl.SslHandler;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -82,9 +83,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<Object> {
                     if (channel.isInputShutdown()) {
                         channel.close();
                     } else {
-                        channel.shutdownOutput();
+                        endOutput();
                     }
                 });
+    }
+
+    private void endOutput() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (tls == null) {
+            channel.shutdownOutput();
+        } else {
+            tls.closeOutbound().addListener(notified -> channel.shutdownOutput());
+        }
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 
 /**
  * Accepts HTTP connections on one non-blocking thread, so that a slow client delays no health check. The JDK's server
@@ -40,8 +41,14 @@ final class HttpListener implements AutoCloseable {
     private final long connectionsMax = connectionLimit();
     private final List<Channel> listening = new CopyOnWriteArrayList<>();
 
-    /** Binds the port, and returns its address. */
-    InetSocketAddress bind(InetSocketAddress address, HttpConnection.Routes routes) throws IOException {
+    /**
+     * Binds the port, and returns its address.
+     *
+     * @param hosts accepts the hosts that a request may name
+     */
+    InetSocketAddress bind(
+            InetSocketAddress address, AdminTls tls, Predicate<String> hosts, HttpConnection.Routes routes)
+            throws IOException {
         var bindResult = new ServerBootstrap()
                 .group(eventLoop)
                 .channel(NioServerSocketChannel.class)
@@ -51,7 +58,8 @@ final class HttpListener implements AutoCloseable {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         admit(channel);
-                        AdminRequestDecoder decoder = AdminRequestDecoder.addTo(channel.pipeline());
+                        tls.addTo(channel.pipeline());
+                        AdminRequestDecoder decoder = AdminRequestDecoder.addTo(channel.pipeline(), hosts);
                         channel.pipeline().addLast(new HttpConnection(channel, decoder, routes));
                     }
                 })
@@ -69,7 +77,8 @@ final class HttpListener implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // a failure to close needs no reaction
     private void admit(SocketChannel channel) {
         if (connections.size() >= connectionsMax) {
-            connections.iterator().next().close();
+            // The first handler skips TLS, whose close may wait for the client.
+            connections.iterator().next().pipeline().firstContext().close();
         }
         connections.add(channel);
         channel.closeFuture().addListener(closed -> connections.remove(channel));

@@ -146,7 +146,7 @@ class AdminChangesTest {
                 "401 NOPERM the secret is missing or wrong",
                 exchange("POST", "/leader", "Authorization: Bearer other\r\n" + AUTHORIZED, "n1"));
         assertEquals(
-                "400 the request is malformed; this port speaks HTTP/1.1 without TLS",
+                "400 the request is malformed; this port speaks HTTP/1.1",
                 exchange("POST", "/leader", AUTHORIZED + "Content-Length: 0\r\n", "n1"));
     }
 

@@ -23,6 +23,7 @@ class AdminRequestFuzzTest {
                         "POST /members HTTP/1.1\r\nContent-Length: 44\r\n\r\nadd n4 [::1]:7 LEARNER QUORUMS 3,2 BASE 1 FORCE",
                         "POST /leader HTTP/1.1\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n",
                         "POST / HTTP/1.1\r\nContent-Length: 99999999999999999999\r\n\r\n",
+                        "GET https://[::1]:1/ HTTP/1.1\r\nHost: localhost.:80\r\nHost: 127.0.0.1.b\r\n\r\n",
                         "*1\r\n")
                 .map(text -> text.getBytes(UTF_8));
     }
@@ -44,7 +45,7 @@ class AdminRequestFuzzTest {
 
     private static Object parse(byte[] bytes, int pieceBytes) {
         var channel = new EmbeddedChannel();
-        AdminRequestDecoder.addTo(channel.pipeline());
+        AdminRequestDecoder.addTo(channel.pipeline(), new LocalNames("a")::contains);
         for (int from = 0; from < bytes.length; from += pieceBytes) {
             channel.writeInbound(Unpooled.wrappedBuffer(bytes, from, pieceBytes));
         }

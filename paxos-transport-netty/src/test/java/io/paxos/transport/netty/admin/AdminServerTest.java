@@ -225,7 +225,7 @@ class AdminServerTest {
         assertReply(
                 send("POST /live HTTP/1.1\r\n\r\n" + "x".repeat(100_000)), 405, "only GET and HEAD are supported\n");
         assertReply(send("GET /lively HTTP/1.0\r\n\r\n"), 404, "/metrics and /status\n");
-        assertReply(send("*1\r\n$4\r\nPING\r\n"), 400, "HTTP/1.1 without TLS\n");
+        assertReply(send("*1\r\n$4\r\nPING\r\n"), 400, "speaks HTTP/1.1\n");
         assertReply(send("GET /" + "x".repeat(40_000)), 431, "32 KiB\n");
     }
 
@@ -233,8 +233,8 @@ class AdminServerTest {
     void headGetsTheStatusAndTheHeadersOfGet() throws IOException {
         String date = "Date: \\w{3}, \\d\\d \\w{3} \\d{4} \\d\\d:\\d\\d:\\d\\d GMT\r\n";
         for (String path : List.of("/", "/live", "/ready", "/restartable", "/metrics", "/status", "/x", "x")) {
-            String get = exchange("GET " + path + " HTTP/1.1\r\nHost: a\r\n\r\n");
-            String head = exchange("HEAD " + path + " HTTP/1.1\r\nHost: a\r\n\r\n");
+            String get = exchange("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
+            String head = exchange("HEAD " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
 
             assertTrue(head.matches("(?s).*\r\n" + date + ".*"), head);
             assertEquals(get.substring(0, get.indexOf("\r\n\r\n") + 4).replaceAll(date, ""), head.replaceAll(date, ""));
@@ -247,7 +247,7 @@ class AdminServerTest {
 
     @Test
     void emptyLinesBeforeARequestAreIgnored() throws IOException {
-        assertReply(send("\r\n\n\r\nGET /live HTTP/1.1\r\nHost: a\r\n\r\n"), 200, "log\n");
+        assertReply(send("\r\n\n\r\nGET /live HTTP/1.1\r\nHost: localhost\r\n\r\n"), 200, "log\n");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.testing.TestHostCluster;
+import io.paxos.transport.netty.internal.connect.Address;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -101,9 +102,10 @@ class HostPageBrowserTest {
                 new SampleCluster("eu-west-1a eu-west-1b eu-west-1c ".repeat(3).strip(), 1_000, 8);
         try (HttpListener listener = new HttpListener()) {
             InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-            int port = listener.bind(
-                            address, (request, client) -> HttpReply.ok("text/html", cluster.page(request.path()))
-                                    .now())
+            AdminTls noTls = new AdminTls(new Address("127.0.0.1", 0), null);
+            int port = listener.bind(address, noTls, host -> true, (request, client) -> HttpReply.ok(
+                                    "text/html", cluster.page(request.path()))
+                            .now())
                     .getPort();
             browser.open(port, "/", DESKTOP_PIXELS);
             long elements = number("document.querySelectorAll('*').length");

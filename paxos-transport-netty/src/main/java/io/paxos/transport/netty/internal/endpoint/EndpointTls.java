@@ -38,13 +38,23 @@ public final class EndpointTls implements TlsFactory, EndpointStatus {
      * @param address the address that the endpoint advertises to clients
      */
     public EndpointTls(NodeId node, String port, Address address, TlsCredentials initial, int reloadMillis) {
+        this(node + ", " + port, port, "paxos-" + node + "-clients", address, initial, reloadMillis);
+    }
+
+    /**
+     * Creates the TLS of a port that can open before its node.
+     *
+     * @param owner begins every log line
+     * @param threadPrefix begins the name of the thread that reloads
+     */
+    public EndpointTls(
+            String owner, String port, String threadPrefix, Address address, TlsCredentials initial, int reloadMillis) {
         this.port = port;
-        this.owner = node + ", " + port;
+        this.owner = owner;
         this.rules = new EndpointRules(address.isWildcard() ? null : address.host());
         this.reloader = new CertificateReloader(owner, "TLS is on", initial, rules, InstantSource.system());
         this.reloadMillis = reloadMillis;
-        this.reloads = new ScheduledThreadPoolExecutor(
-                1, EventLoops.daemonThreadFactory("paxos-" + node + "-clients-tls-reload"));
+        this.reloads = new ScheduledThreadPoolExecutor(1, EventLoops.daemonThreadFactory(threadPrefix + "-tls-reload"));
     }
 
     /** Logs the state of the files, and begins to reload them. */
