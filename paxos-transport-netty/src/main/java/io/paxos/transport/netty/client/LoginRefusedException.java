@@ -3,7 +3,10 @@ package io.paxos.transport.netty.client;
 
 import io.paxos.PaxosException;
 
-/** Every node has refused the user and password of a {@link PaxosClient}, or a client that does not log in. */
+/**
+ * A {@link PaxosClient} can log in to no node. Each one has refused its user and password, needs a login or TLS, or
+ * lacks the secret that the client {@linkplain PaxosClientBuilder#trust trusts}.
+ */
 public final class LoginRefusedException extends PaxosException {
 
     private static final long serialVersionUID = 1L;

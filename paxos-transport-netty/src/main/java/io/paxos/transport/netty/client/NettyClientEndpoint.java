@@ -21,6 +21,7 @@ import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.KeepAlive;
 import io.paxos.transport.netty.internal.connect.ListeningPort;
 import io.paxos.transport.netty.internal.connect.NettyVersion;
+import io.paxos.transport.netty.internal.endpoint.EndpointAccess;
 import io.paxos.transport.netty.internal.endpoint.EndpointConnection;
 import io.paxos.transport.netty.internal.endpoint.EndpointContext;
 import io.paxos.transport.netty.internal.endpoint.EndpointGuard;
@@ -37,24 +38,23 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves the remote clients of one node or host, on a port of its own.
  * <pre>{@code
  * NettyClientEndpoint endpoint = NettyClientEndpoint.on("0.0.0.0", 7400)
  *         .gateway(node.clients())
- *         .tls(Path.of("node.crt"), Path.of("node.key"))
+ *         .guard(login -> accounts.rightOf(login.user(), login.password()))
  *         .start();
  * }</pre>
+ *
+ * <p>A port that other machines can reach needs TLS and logins. It encrypts with the secret of the node's cluster,
+ * unless it has a certificate of its own. A port on loopback needs neither.
  *
  * <p>A client is a {@link PaxosClient}, or any program that implements {@code docs/reference/client-protocol.md}. Close
  * the endpoint before the node, so that clients move to another node at once. Thread-safe.
  */
 public final class NettyClientEndpoint implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyClientEndpoint.class);
-
     private static final int CLOSE_SECONDS_MAX = 5;
     private static final int SERVER_BACKLOG = 1_024;
 
@@ -65,7 +65,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
     private final @Nullable EventLoopGroup ownGroup;
     private final ChannelGroup acceptedChannels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final HandshakeExecutor handshakes;
-    private final boolean tlsOptional;
+    private final EndpointAccess access;
     private final Channel server;
     private final @Nullable EndpointTls fileTls;
 
@@ -74,10 +74,11 @@ public final class NettyClientEndpoint implements AutoCloseable {
 
     NettyClientEndpoint(
             Address address,
+            InetSocketAddress resolved,
             EndpointContext context,
             @Nullable GroupGateways host,
             @Nullable TlsFactory tls,
-            boolean tlsOptional,
+            EndpointAccess access,
             Sockets sockets,
             @Nullable EventLoopGroup sharedGroup)
             throws IOException {
@@ -85,21 +86,21 @@ public final class NettyClientEndpoint implements AutoCloseable {
         SessionGateway gateway = context.gateway;
         EndpointGuard guard = context.guard;
         String threadName = "paxos-" + gateway.node() + "-clients";
-        this.tlsOptional = tlsOptional;
+        this.access = access;
+        context.enforce(access);
         handshakes = new HandshakeExecutor(threadName);
         EventLoopGroup group = sharedGroup != null
                 ? sharedGroup
                 : EventLoops.newGroup(context.limits.ioThreads(), threadName, sockets.ioHandlers());
         ownGroup = sharedGroup == null ? group : null;
         try {
-            server = bind(address, sockets, group, tls);
+            server = ListeningPort.bind(newBootstrap(sockets, group, tls), address, resolved);
         } catch (IOException | RuntimeException | Error failed) {
             if (sharedGroup == null) {
                 EventLoops.shutDown(group, CLOSE_SECONDS_MAX);
             }
             throw failed;
         }
-        warnIfUnprotected(context, localAddress(), tlsOptional ? null : tls);
         Address boundAddress = new Address(
                 address.isWildcard() ? "0.0.0.0" : address.host(),
                 localAddress().getPort());
@@ -122,6 +123,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
             stops.add(gateway.register(fileTls));
             stops.add(fileTls::close);
         }
+        stops.add(gateway.register(access));
         if (guard != null) {
             stops.add(gateway.register(guard));
         }
@@ -140,9 +142,8 @@ public final class NettyClientEndpoint implements AutoCloseable {
         return new NettyClientEndpointBuilder(Address.checked("bind", host, port, 0));
     }
 
-    private Channel bind(Address address, Sockets sockets, EventLoopGroup group, @Nullable TlsFactory tls)
-            throws IOException {
-        ServerBootstrap bootstrap = new ServerBootstrap()
+    private ServerBootstrap newBootstrap(Sockets sockets, EventLoopGroup group, @Nullable TlsFactory tls) {
+        return new ServerBootstrap()
                 .group(group)
                 .channelFactory(sockets.listening())
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -160,31 +161,13 @@ public final class NettyClientEndpoint implements AutoCloseable {
                             return;
                         }
                         KeepAlive.CLIENTS.applyTo(channel);
-                        if (tls != null && tlsOptional) {
+                        if (tls != null) {
+                            // If the port needs TLS, the connection answers a plain hello with the reason.
                             channel.pipeline().addLast(handshakes.newDetector(tls, (any, usesTls) -> true));
-                        } else if (tls != null) {
-                            handshakes.addTls(channel, tls.newEngine("", 0));
                         }
                         channel.pipeline().addLast(new EndpointConnection(context));
                     }
                 });
-        return ListeningPort.bind(bootstrap, address);
-    }
-
-    private static void warnIfUnprotected(
-            EndpointContext context, InetSocketAddress address, @Nullable TlsFactory tls) {
-        if (tls != null || address.getAddress().isLoopbackAddress()) {
-            return;
-        }
-        if (context.guard != null) {
-            LOG.warn("{}: listening on {} without TLS: passwords travel in clear text", context.name(), address);
-        } else {
-            LOG.warn(
-                    "{}: listening on {} without TLS: any host that reaches this port can read and change"
-                            + " the state; call tls(...), or use a trusted network",
-                    context.name(),
-                    address);
-        }
     }
 
     /** Returns the address that the endpoint listens on, with the actual port. */
@@ -194,7 +177,8 @@ public final class NettyClientEndpoint implements AutoCloseable {
 
     /**
      * Returns when the certificate for new connections, or a CA in its file, expires. Empty unless the endpoint was
-     * given {@linkplain NettyClientEndpointBuilder#tls(java.nio.file.Path, java.nio.file.Path) PEM files}.
+     * given {@linkplain NettyClientEndpointBuilder#tls(java.nio.file.Path, java.nio.file.Path) PEM files}, or uses the
+     * secret of the cluster. The certificate from a secret is valid until the year 9999.
      */
     public Optional<Instant> certificateExpiry() {
         return fileTls == null ? Optional.empty() : fileTls.certificateExpiry();
@@ -205,6 +189,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
      * background. Call it after users have changed. The endpoint closes each connection whose result differs.
      */
     public void recheckLogins() {
+        access.onUsersChanged();
         context.recheckLogins();
     }
 

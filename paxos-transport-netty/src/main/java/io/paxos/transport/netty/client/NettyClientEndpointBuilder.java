@@ -10,6 +10,7 @@ import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.session.SessionTable;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.ClientGuard;
+import io.paxos.transport.netty.ClientLogin;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.CredentialSource;
 import io.paxos.transport.netty.GroupGuard;
@@ -19,20 +20,27 @@ import io.paxos.transport.netty.internal.connect.AddressList;
 import io.paxos.transport.netty.internal.connect.NativeSockets;
 import io.paxos.transport.netty.internal.connect.SettingRange;
 import io.paxos.transport.netty.internal.connect.SharedLoops;
+import io.paxos.transport.netty.internal.endpoint.EndpointAccess;
+import io.paxos.transport.netty.internal.endpoint.EndpointAccess.Encryption;
+import io.paxos.transport.netty.internal.endpoint.EndpointAccess.Opening;
 import io.paxos.transport.netty.internal.endpoint.EndpointContext;
 import io.paxos.transport.netty.internal.endpoint.EndpointGuard;
 import io.paxos.transport.netty.internal.endpoint.EndpointLimits;
 import io.paxos.transport.netty.internal.endpoint.EndpointTls;
 import io.paxos.transport.netty.internal.endpoint.SessionQuota;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
 import io.paxos.transport.netty.internal.tls.CredentialFiles;
+import io.paxos.transport.netty.internal.tls.SecretSource;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import io.paxos.transport.netty.internal.wire.TlsFactory;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,8 +51,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures a {@link NettyClientEndpoint}. Only {@link #gateway} or {@link #gateways} is required. A value out of
- * range causes an {@link IllegalArgumentException}, at the latest in {@link #start}. Not thread-safe.
+ * Configures a {@link NettyClientEndpoint}. On loopback, only {@link #gateway} or {@link #gateways} is required. A
+ * value out of range causes an {@link IllegalArgumentException}, at the latest in {@link #start}. Not thread-safe.
+ *
+ * <p>On any other address, the endpoint also needs TLS, and a {@link #guard} or client certificates. If the node has
+ * the secret of its cluster, TLS needs no setting. The clients then {@linkplain PaxosClientBuilder#trust trust} its
+ * public part. On loopback, such an endpoint accepts both TLS and plain TCP. An own certificate replaces the secret.
  */
 public final class NettyClientEndpointBuilder {
     private final Address bind;
@@ -66,6 +78,8 @@ public final class NettyClientEndpointBuilder {
     private int ioThreads = EndpointLimits.DEFAULT.ioThreads();
     private boolean logReads;
     private boolean tlsOptional;
+    private boolean openToAll;
+    private boolean clientCertificates;
     private @Nullable ClientGuard guard;
     private @Nullable GroupGuard groupGuard;
     private @Nullable BiFunction<Integer, byte[], Optional<String>> commandFilter;
@@ -143,12 +157,15 @@ public final class NettyClientEndpointBuilder {
      */
     public NettyClientEndpointBuilder tls(SSLContext context, boolean clientCertificates) {
         contextTls = TlsFactory.forServer(context, clientCertificates);
+        this.clientCertificates = clientCertificates;
         credentials = null;
         return this;
     }
 
     /**
-     * Sets whether an endpoint with TLS also accepts plain TCP. Use it only while clients move to TLS. Default: false.
+     * Sets whether the endpoint accepts plain TCP, besides any TLS. Beyond loopback, it still needs a {@link #guard},
+     * and the node's health shows the open port. Use it while clients move to TLS, or if the network encrypts. Default:
+     * false.
      */
     public NettyClientEndpointBuilder tlsOptional(boolean optional) {
         tlsOptional = optional;
@@ -156,8 +173,23 @@ public final class NettyClientEndpointBuilder {
     }
 
     /**
+     * Sets whether the endpoint serves every caller. It then accepts plain TCP, and <b>a client without a login may do
+     * everything</b>, whatever a {@link #guard} would decide. TLS and the guard still work for the clients that use
+     * them. Beyond loopback, the node's health shows the open port.
+     *
+     * <p>Use it while clients get their logins, or if the network admits only your own programs. Default: false.
+     */
+    public NettyClientEndpointBuilder openToAll(boolean open) {
+        openToAll = open;
+        return this;
+    }
+
+    /**
      * Lets a guard decide on each client and its right. The endpoint then keeps the sessions of different users apart.
-     * Give all nodes the same guard. By default, every client may do everything, and a client that logs in is refused.
+     * Give all nodes the same guard. Without one, every client may do everything, and a client that logs in is refused.
+     *
+     * <p>The guard also decides on a client without a login, which is {@linkplain ClientLogin#isAnonymous anonymous}.
+     * Once it has admitted one beyond loopback, the node's health shows an open port.
      */
     public NettyClientEndpointBuilder guard(ClientGuard guard) {
         this.guard = Objects.requireNonNull(guard, "guard");
@@ -193,7 +225,7 @@ public final class NettyClientEndpointBuilder {
         return this;
     }
 
-    /** Sets the time between two reads of the TLS files. Range: 10 ms to 1 hour. Default: 60 s. */
+    /** Sets the time between two reads of the TLS files or the secret. Range: 10 ms to 1 hour. Default: 60 s. */
     public NettyClientEndpointBuilder tlsReloadInterval(Duration interval) {
         tlsReloadMillis =
                 SettingRange.requireMillis("tlsReloadInterval", interval, Duration.ofMillis(10), Duration.ofHours(1));
@@ -313,8 +345,9 @@ public final class NettyClientEndpointBuilder {
     /**
      * Binds the port, and starts to serve clients.
      *
-     * @throws IOException if the address cannot be bound
-     * @throws IllegalArgumentException if the gateway is missing, or a value is out of range
+     * @throws IOException if the address cannot be bound, or the secret cannot be read
+     * @throws IllegalArgumentException if the gateway is missing, or a value is out of range. Also if other machines
+     *     could reach the port, and it lacks TLS or logins
      */
     public NettyClientEndpoint start() throws IOException {
         SessionGateway node = gateway;
@@ -326,11 +359,61 @@ public final class NettyClientEndpointBuilder {
             throw new IllegalArgumentException(
                     "guard: a node has no groups; omit the GroupGuard, or call gateways(host.clients())");
         }
+        EndpointLimits limits = limitsFor(node);
+        AllowedRange.require("userSessionsMax", userSessionsMax, 1, SessionTable.CLIENT_SESSIONS_MAX);
+        InetSocketAddress resolved = bind.resolveForBind();
+        SecretSource secret =
+                NettyExtensions.secretOf(node.transportExtensions()).orElse(null);
+        EndpointAccess access = new EndpointAccess(
+                resolved.getAddress().isLoopbackAddress(),
+                encryptionWith(secret),
+                openToAll ? Opening.ALL : tlsOptional ? Opening.PLAIN_TCP : Opening.NONE,
+                guard != null);
+        access.requireClosedOrChosen(bind);
+        TlsFactory tls = newTls(node.node(), secret);
+        EventLoopGroup loops = sockets == null ? SharedLoops.unwrap(eventLoopGroup) : eventLoopGroup;
+        Sockets selected = sockets != null ? sockets : NativeSockets.suits(loops) ? Sockets.preferred() : Sockets.NIO;
+        EndpointGuard logins = guard == null
+                ? null
+                : new EndpointGuard(
+                        access.around(guard),
+                        groupGuard == null ? null : access.aroundGroups(groupGuard),
+                        node,
+                        userSessionsMax);
+        var warnings = new RateLimitedLog(LoggerFactory.getLogger(NettyClientEndpoint.class), System::nanoTime);
+        var context = new EndpointContext(node, host, limits, new TreeMap<>(addresses), warnings, logReads, logins);
+        if (commandFilter != null) {
+            context.filterCommands(commandFilter);
+        }
+        return new NettyClientEndpoint(bind, resolved, context, host, tls, access, selected, loops);
+    }
+
+    private Encryption encryptionWith(@Nullable SecretSource secret) {
+        if (credentials != null) {
+            return Encryption.OWN_CERTIFICATE;
+        }
+        if (contextTls != null) {
+            return clientCertificates ? Encryption.MUTUAL : Encryption.OWN_CERTIFICATE;
+        }
+        return secret == null ? Encryption.NONE : Encryption.SECRET;
+    }
+
+    private @Nullable TlsFactory newTls(NodeId node, @Nullable SecretSource secret) throws IOException {
+        Address own = addresses.getOrDefault(node, bind);
+        TlsCredentials loaded = credentials;
+        if (loaded == null && contextTls == null && secret != null) {
+            List<String> hosts = own.isWildcard() ? List.of() : List.of(own.host());
+            loaded = TlsCredentials.load(secret.forPort(hosts), InstantSource.system());
+        }
+        return loaded == null ? contextTls : new EndpointTls(node, "client port", own, loaded, tlsReloadMillis);
+    }
+
+    private EndpointLimits limitsFor(SessionGateway node) {
         int largestCommandBytes = host == null ? node.commandBytesMax() : host.commandBytesMax();
         int frameBytes = frameBytesMax != null
                 ? frameBytesMax
                 : EndpointLimits.defaultFrameBytesMax(largestCommandBytes, answerBytesMax);
-        EndpointLimits limits = new EndpointLimits(
+        return new EndpointLimits(
                 connectionsMax,
                 sessionsMax,
                 commandsMax,
@@ -341,23 +424,5 @@ public final class NettyClientEndpointBuilder {
                 helloTimeoutMillis,
                 ioThreads,
                 bufferBytesMax);
-        AllowedRange.require("userSessionsMax", userSessionsMax, 1, SessionTable.CLIENT_SESSIONS_MAX);
-        TlsFactory tls = credentials == null
-                ? contextTls
-                : new EndpointTls(
-                        node.node(),
-                        "client port",
-                        addresses.getOrDefault(node.node(), bind),
-                        credentials,
-                        tlsReloadMillis);
-        EventLoopGroup loops = sockets == null ? SharedLoops.unwrap(eventLoopGroup) : eventLoopGroup;
-        Sockets selected = sockets != null ? sockets : NativeSockets.suits(loops) ? Sockets.preferred() : Sockets.NIO;
-        EndpointGuard logins = guard == null ? null : new EndpointGuard(guard, groupGuard, node, userSessionsMax);
-        var warnings = new RateLimitedLog(LoggerFactory.getLogger(NettyClientEndpoint.class), System::nanoTime);
-        var context = new EndpointContext(node, host, limits, new TreeMap<>(addresses), warnings, logReads, logins);
-        if (commandFilter != null) {
-            context.filterCommands(commandFilter);
-        }
-        return new NettyClientEndpoint(bind, context, host, tls, tlsOptional, selected, loops);
     }
 }

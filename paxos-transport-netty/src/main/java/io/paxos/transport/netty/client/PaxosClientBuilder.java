@@ -7,6 +7,7 @@ import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.internal.client.CaFileTls;
 import io.paxos.transport.netty.internal.client.ClientSettings;
 import io.paxos.transport.netty.internal.client.HostAddresses;
+import io.paxos.transport.netty.internal.client.SecretTrust;
 import io.paxos.transport.netty.internal.client.SeenTime;
 import io.paxos.transport.netty.internal.client.route.KeyFunctions;
 import io.paxos.transport.netty.internal.connect.Address;
@@ -101,6 +102,39 @@ public final class PaxosClientBuilder {
     }
 
     /**
+     * Enables TLS, and trusts the nodes that have the cluster's secret. The client checks no host name. It sends nothing
+     * to any other server, not even its {@link #login}. If no node has the secret, calls fail at once, as after a
+     * refused login. This replaces an earlier call of {@link #tls}.
+     *
+     * @param publicPart the output of {@code paxos-kv secret --public FILE}, which need not be kept secret. While the
+     *     secret is replaced, it has several entries
+     * @throws IllegalArgumentException if the text is invalid, or is the secret itself
+     */
+    public PaxosClientBuilder trust(String publicPart) {
+        try {
+            tls = SecretTrust.ofText("trust", publicPart);
+        } catch (IOException unusable) {
+            throw new IllegalArgumentException(unusable.getMessage(), unusable);
+        }
+        return this;
+    }
+
+    /**
+     * Like {@link #trust}, with a file that the client reads at once and before each connection. If the file becomes
+     * unusable, its old content stays valid.
+     *
+     * @throws IllegalArgumentException if the file is missing or invalid, or holds the secret itself
+     */
+    public PaxosClientBuilder trustFile(Path publicPart) {
+        try {
+            tls = SecretTrust.ofFile(publicPart);
+        } catch (IOException unusable) {
+            throw new IllegalArgumentException("trustFile: " + unusable.getMessage(), unusable);
+        }
+        return this;
+    }
+
+    /**
      * Enables TLS, and trusts the certificates in a PEM file, which it reads at once and before each connection. If
      * the file becomes unusable, the old certificates stay. A node's certificate must match the host of its
      * {@link #address}.
@@ -123,8 +157,8 @@ public final class PaxosClientBuilder {
     }
 
     /**
-     * Logs in on every connection. Without {@link #tls}, the password travels in clear text. A node without a
-     * {@linkplain NettyClientEndpointBuilder#guard guard} refuses the client. By default, the client is the user
+     * Logs in on every connection. Without {@link #trust} or {@link #tls}, the password travels in clear text. A node
+     * without a {@linkplain NettyClientEndpointBuilder#guard guard} refuses the client. By default, the client is the user
      * {@code default}.
      *
      * <p>While all nodes refuse the login, calls fail at once, and watches end. The client keeps trying to connect.

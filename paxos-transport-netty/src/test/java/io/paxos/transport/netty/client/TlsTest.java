@@ -226,7 +226,11 @@ class TlsTest {
     void plainAndTlsDoNotMix() throws Exception {
         try (NettyClientEndpoint endpoint =
                 endpoint().tls(file("node.crt"), file("node.key")).start()) {
-            assertKeptOut(client(endpoint), REFUSED_BY_NODE);
+            try (PaxosClient client = client(endpoint).connect()) {
+                String message = assertThrows(LoginRefusedException.class, () -> client.awaitReady(LONG))
+                        .getMessage();
+                assertTrue(message.contains("this port needs TLS; give the client the CA of the node"), message);
+            }
         }
         try (NettyClientEndpoint endpoint = endpoint().start()) {
             assertKeptOut(client(endpoint).tls(file("node.crt")), REFUSED_BY_NODE);

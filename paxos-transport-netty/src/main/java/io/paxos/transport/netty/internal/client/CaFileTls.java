@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Function;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -22,33 +23,48 @@ import org.slf4j.LoggerFactory;
 public final class CaFileTls implements TlsFactory {
     private static final Logger LOG = LoggerFactory.getLogger(PaxosClient.class);
 
+    /** Reads the CAs in one format. */
+    @FunctionalInterface
+    interface Format {
+        List<X509Certificate> read(Path file) throws IOException;
+    }
+
     private final Path file;
+    private final Format format;
+    private final Function<SSLContext, TlsFactory> clients;
     private List<X509Certificate> cas;
     private volatile TlsFactory engines;
     private String lastRejection = "";
 
+    /** Trusts a PEM file, and verifies the host name. */
     public CaFileTls(Path file) throws IOException {
-        this.file = file;
-        this.cas = PemFile.read(file).certificates();
-        this.engines = trusting(file, cas);
+        this(file, pem -> PemFile.read(pem).certificates(), TlsFactory::forClient);
     }
 
-    private static TlsFactory trusting(Path file, List<X509Certificate> cas) throws IOException {
+    CaFileTls(Path file, Format format, Function<SSLContext, TlsFactory> clients) throws IOException {
+        this.file = file;
+        this.format = format;
+        this.clients = clients;
+        this.cas = format.read(file);
+        this.engines = clients.apply(trusting(file.toString(), cas));
+    }
+
+    static SSLContext trusting(String origin, List<X509Certificate> cas) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(new KeyManager[0], new TrustManager[] {CaTrust.newPkixTrust(cas)}, null);
-            return TlsFactory.forClient(context);
+            return context;
         } catch (GeneralSecurityException unusable) {
-            throw new IOException(file + " cannot be used: " + FailureText.of(unusable), unusable);
+            throw new IOException(origin + " cannot be used: " + FailureText.of(unusable), unusable);
         }
     }
 
     @Override
     public synchronized void refresh() {
         try {
-            List<X509Certificate> loaded = PemFile.read(file).certificates();
+            List<X509Certificate> loaded = format.read(file);
             if (!loaded.equals(cas)) {
-                engines = trusting(file, loaded);
+                engines = clients.apply(trusting(file.toString(), loaded));
                 cas = loaded;
                 LOG.info("loaded the changed CA file {}", file);
             }

@@ -5,6 +5,7 @@ import io.paxos.internal.session.SessionUser;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,18 +15,22 @@ import org.jspecify.annotations.Nullable;
 record ClientAccess(ClientSettings settings, List<NodeConnection> links) {
 
     Denials denials() {
-        if (isLoginRefused()) {
+        if (isEveryNode(NodeConnection::hasOtherSecret)) {
+            return new Denials(
+                    "no node has the secret that this client trusts: " + LogClient.describe(links), null, null);
+        }
+        if (isEveryNode(link -> link.isLoginRefused() || link.hasOtherSecret())) {
             return new Denials("every node refuses the login: " + LogClient.describe(links), null, null);
         }
         String ofCommands = denialOfCommands();
         return ofCommands == null ? Denials.NONE : new Denials(null, null, ofCommands);
     }
 
-    /** Returns whether every configured node refuses the login, and no other node is connected. */
-    private boolean isLoginRefused() {
+    /** Returns whether every configured node has this failure, and no other node is connected. */
+    private boolean isEveryNode(Predicate<NodeConnection> failure) {
         for (int i = 0; i < links.size(); i++) {
             NodeConnection link = links.get(i);
-            if (i < settings.addresses().size() ? !link.isLoginRefused() : link.isOpen()) {
+            if (i < settings.addresses().size() ? !failure.test(link) : link.isOpen()) {
                 return false;
             }
         }

@@ -70,6 +70,7 @@ public final class NodeConnection extends NodeLink {
     private boolean isHost;
     private ClientRight right = ClientRight.ADMIN;
     private boolean isLoginRefused;
+    private boolean hasOtherSecret;
 
     private long attemptStartMillis;
     private long lastReceivedMillis;
@@ -109,6 +110,15 @@ public final class NodeConnection extends NodeLink {
         return isLoginRefused;
     }
 
+    /** Returns whether the latest attempt to connect has ended at a node without the secret that the client trusts. */
+    boolean hasOtherSecret() {
+        return hasOtherSecret;
+    }
+
+    private String portHint() {
+        return settings.tls() instanceof SecretTrust ? SecretTrust.PORT_HINT : PORT_HINT;
+    }
+
     @Override
     public boolean isInFirstAttempt() {
         return !isOpen() && !isClosed() && !outageLogged;
@@ -122,7 +132,7 @@ public final class NodeConnection extends NodeLink {
         } else {
             status = Objects.requireNonNullElse(
                     hostAddresses.describeFailures(),
-                    state == State.GREETING ? "no welcome yet; " + PORT_HINT : "still connecting");
+                    state == State.GREETING ? "no welcome yet; " + portHint() : "still connecting");
         }
         return address + " (" + status + ")";
     }
@@ -157,7 +167,7 @@ public final class NodeConnection extends NodeLink {
                     String within = " within " + settings.connectTimeoutMillis() + " ms";
                     onLost(
                             state == State.GREETING
-                                    ? "no welcome" + within + "; " + PORT_HINT
+                                    ? "no welcome" + within + "; " + portHint()
                                     : "no connection" + within,
                             nowMillis);
                 }
@@ -246,6 +256,7 @@ public final class NodeConnection extends NodeLink {
     private void onLost(String why, long nowMillis) {
         boolean wasOpen = state == State.OPEN;
         isLoginRefused = false;
+        hasOtherSecret = false;
         state = State.WAITING;
         leaveReason = null;
         hostAddresses.onFailure(why);
@@ -374,6 +385,7 @@ public final class NodeConnection extends NodeLink {
                 isHost = hasGroups;
                 right = grantedRight;
                 isLoginRefused = false;
+                hasOtherSecret = false;
                 reportedLeader = welcome.leader();
                 node = welcome.node();
                 limits = new NodeLimits(
@@ -412,10 +424,15 @@ public final class NodeConnection extends NodeLink {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            if (isCurrent(ctx)) {
-                onLost(describeFailure(FailureText.unwrap(cause)), settings.nowMillis());
-            } else {
+            Throwable failure = FailureText.unwrap(cause);
+            if (!isCurrent(ctx)) {
                 ctx.close();
+            } else if (settings.tls() instanceof SecretTrust && SecretTrust.isOtherSecret(failure)) {
+                onLost(SecretTrust.OTHER_SECRET, settings.nowMillis());
+                hasOtherSecret = true;
+                owner.onReadComplete();
+            } else {
+                onLost(describeFailure(failure), settings.nowMillis());
             }
         }
 
@@ -428,7 +445,7 @@ public final class NodeConnection extends NodeLink {
                 return "the TLS handshake failed: " + text;
             }
             return (failure instanceof MalformedFrameException ? "the server uses another protocol" : text) + "; "
-                    + PORT_HINT;
+                    + portHint();
         }
 
         @Override
@@ -438,7 +455,7 @@ public final class NodeConnection extends NodeLink {
                 onLost(
                         state == State.OPEN
                                 ? "the node closed the connection"
-                                : "closed before the welcome; " + PORT_HINT,
+                                : "closed before the welcome; " + portHint(),
                         settings.nowMillis());
                 owner.onReadComplete();
             }

@@ -5,6 +5,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
 /** Binds the port of a transport or an endpoint. */
@@ -15,7 +16,13 @@ public final class ListeningPort {
 
     /** Returns the listening channel. The message of a failure names the address. */
     public static Channel bind(ServerBootstrap bootstrap, Address address) throws IOException {
-        ChannelFuture binding = bootstrap.bind(address.resolveForBind());
+        return bind(bootstrap, address, address.resolveForBind());
+    }
+
+    /** Binds the result of an earlier lookup, because a second one could return another address. */
+    public static Channel bind(ServerBootstrap bootstrap, Address address, InetSocketAddress resolved)
+            throws IOException {
+        ChannelFuture binding = bootstrap.bind(resolved);
         if (!binding.awaitUninterruptibly(BIND_SECONDS_MAX, TimeUnit.SECONDS)) {
             ChannelFuture unused = binding.channel().close();
             throw new IOException("cannot bind " + address + " in " + BIND_SECONDS_MAX + " s");

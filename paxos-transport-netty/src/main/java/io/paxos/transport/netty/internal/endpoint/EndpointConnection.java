@@ -229,7 +229,7 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     private void answerHello(ClientMessage.Hello hello) {
         clientName = hello.name();
         version = Math.min(hello.versionMax(), ClientCodec.VERSION_MAX);
-        ClientMessage.Refusal mismatch = handshake.refusalIfIncompatible(hello, version);
+        ClientMessage.Refusal mismatch = handshake.refusalIfIncompatible(channel(), hello, version);
         if (mismatch != null) {
             refuseClient(mismatch);
             return;

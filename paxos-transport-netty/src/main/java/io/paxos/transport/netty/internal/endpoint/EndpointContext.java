@@ -51,6 +51,8 @@ public final class EndpointContext {
 
     private volatile @Nullable CommandFilter filter;
 
+    private volatile @Nullable String plainRefusal;
+
     /** Guarded by this. All logs of the endpoint share it. */
     private @Nullable PageBudget pages;
 
@@ -119,6 +121,17 @@ public final class EndpointContext {
     /** Sets the application's filter. Call it before the port opens. */
     public void filterCommands(BiFunction<Integer, byte[], Optional<String>> refusals) {
         filter = new CommandFilter(refusals);
+    }
+
+    /** Refuses clients without TLS if the rules demand that. Call it before the port opens. */
+    public void enforce(EndpointAccess access) {
+        plainRefusal = access.refusalOfPlainClients().orElse(null);
+    }
+
+    /** Returns why the endpoint refuses a client without TLS, or null if it serves one. */
+    @Nullable
+    String plainRefusal() {
+        return plainRefusal;
     }
 
     @Nullable

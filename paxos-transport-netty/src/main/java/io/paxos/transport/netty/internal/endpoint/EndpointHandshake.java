@@ -4,6 +4,7 @@ package io.paxos.transport.netty.internal.endpoint;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.guard.ForeignProtocol;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
@@ -68,8 +69,13 @@ final class EndpointHandshake {
         return true;
     }
 
-    /** Returns the refusal for a client of another cluster or protocol version, or null if both match. */
-    ClientMessage.@Nullable Refusal refusalIfIncompatible(ClientMessage.Hello hello, int version) {
+    /** Returns the refusal for a client that lacks TLS, or has another cluster or protocol version. Otherwise null. */
+    ClientMessage.@Nullable Refusal refusalIfIncompatible(Channel channel, ClientMessage.Hello hello, int version) {
+        String plainRefusal = endpoint.plainRefusal();
+        if (plainRefusal != null && channel.pipeline().get(SslHandler.class) == null) {
+            // With this reason, a client fails its calls at once, and shows the text.
+            return new ClientMessage.Refusal(Reason.LOGIN, plainRefusal);
+        }
         String cluster = endpoint.gateway.cluster().name();
         if (!hello.cluster().isEmpty() && !hello.cluster().equals(cluster)) {
             return new ClientMessage.Refusal(

@@ -20,7 +20,7 @@ import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The TLS of an endpoint that was given PEM files. It reloads them on a thread of its own. Thread-safe. */
+/** The TLS of an endpoint with PEM files or a secret. It reloads them on a thread of its own. Thread-safe. */
 public final class EndpointTls implements TlsFactory, EndpointStatus {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
 

@@ -368,7 +368,7 @@ public sealed interface ClientMessage {
         MISBEHAVED(5),
         /** The node is no longer a member. A {@link Leader} precedes the refusal. Requires protocol version 3. */
         REMOVED(6),
-        /** The node does not accept the client's login, or needs one. Requires protocol version 4. */
+        /** The node does not accept the client's login, or needs one, or needs TLS. Requires protocol version 4. */
         LOGIN(7);
 
         private final int code;
