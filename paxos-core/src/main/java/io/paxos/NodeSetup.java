@@ -29,6 +29,7 @@ import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.internal.storage.PathCheck;
+import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
@@ -73,6 +74,7 @@ final class NodeSetup {
             throw new InvalidSettingException("directory: " + pathProblem, null, "directory");
         }
         Transport transport = requirePresent("transport", builder.transport);
+        TransportExtensions.of(transport).checkPort(node);
         String obstacle =
                 new MemberChecks(node, plan, transport).firstStartObstacle(StartMode.of(join, builder.autoJoin));
         if (obstacle != null && DirectoryProbes.isUnformatted(directory)) { // start() checks any other

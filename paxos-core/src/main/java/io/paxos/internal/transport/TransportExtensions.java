@@ -3,6 +3,7 @@ package io.paxos.internal.transport;
 
 import io.paxos.internal.base.PieceLender;
 import io.paxos.internal.model.MemberAddress;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
@@ -61,6 +62,24 @@ public interface TransportExtensions extends Transport.Extensions {
      * its other addresses fail. They are no proof of identity. Any thread may call it. Must not block or throw.
      */
     default void addressHints(Map<NodeId, String> addresses) {}
+
+    /**
+     * Checks before the node opens its directory that the transport could start. May block for a name lookup.
+     *
+     * @throws IllegalArgumentException if the port would serve any process on other machines
+     */
+    default void checkPort(NodeId self) {}
+
+    /** Provides the directory's record of TLS. Called before {@link Transport#start}. */
+    default void useMark(TlsMark mark) {}
+
+    /**
+     * Declares the cluster to which this node belongs. The first call precedes {@link Transport#start} if the directory
+     * has a founding. Any thread may call it. Must not block or throw.
+     *
+     * @param isOnlyVoter if true, the node must receive frames of other foundings, to detect a rival cluster
+     */
+    default void founding(FoundingId founding, boolean isOnlyVoter) {}
 
     /**
      * Declares that this node waits to be added to a running cluster. Until {@link Transport#members} lists this node,

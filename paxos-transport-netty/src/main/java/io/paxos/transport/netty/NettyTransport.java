@@ -14,7 +14,9 @@ import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.transport.RestartHazard;
+import io.paxos.internal.transport.TlsMark;
 import io.paxos.message.Frame;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
@@ -25,8 +27,10 @@ import io.paxos.transport.netty.internal.connect.NettyVersion;
 import io.paxos.transport.netty.internal.connect.SharedLoops;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.guard.UnidentifiedConnections;
+import io.paxos.transport.netty.internal.member.Affiliation;
 import io.paxos.transport.netty.internal.member.ConnectionSecurity;
 import io.paxos.transport.netty.internal.member.DuplicateNodes;
+import io.paxos.transport.netty.internal.member.FoundingCheck;
 import io.paxos.transport.netty.internal.member.HandshakeInfo;
 import io.paxos.transport.netty.internal.member.MemberPort;
 import io.paxos.transport.netty.internal.member.MemberTls;
@@ -38,6 +42,7 @@ import io.paxos.transport.netty.internal.member.PeerDirectory;
 import io.paxos.transport.netty.internal.member.PeerLinks;
 import io.paxos.transport.netty.internal.member.PeerRegistry;
 import io.paxos.transport.netty.internal.member.PiecePool;
+import io.paxos.transport.netty.internal.member.PortClosing;
 import io.paxos.transport.netty.internal.member.TlsFailures;
 import io.paxos.transport.netty.internal.member.TlsSettings;
 import io.paxos.transport.netty.internal.member.TransportContext;
@@ -69,7 +74,7 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * Transport transport = NettyTransport.builder()
  *         .peers("n1=10.0.0.1:7101,n2=10.0.0.2:7101,n3=10.0.0.3:7101")
- *         .tls(Path.of("n1.crt"), Path.of("n1.key"), Path.of("ca.crt"))
+ *         .secretFile(Path.of("cluster.secret"))
  *         .build();
  * }</pre>
  *
@@ -83,8 +88,8 @@ import org.slf4j.LoggerFactory;
  * <p>Each peer has a budget of bytes in flight. If the budget is used up or no connection is open, the transport drops
  * and counts frames. The protocol retransmits them.
  *
- * <p><b>Without {@linkplain NettyTransportBuilder#tls(TlsFiles) TLS}, any process that reaches the port can act as a
- * member.</b> See {@code docs/one-log/security.md}.
+ * <p>A port that other machines can reach needs the cluster's {@linkplain NettyTransportBuilder#secret secret}, or
+ * {@linkplain NettyTransportBuilder#tls(TlsFiles) own certificates}. See {@code docs/one-log/security.md}.
  *
  * <p>One thread at a time may call {@link #send} and {@link #flush}. Any thread may call the other methods. The
  * receiver runs on an event loop, by default {@code paxos-<node>-io}, and must not block. If it throws, the transport
@@ -107,6 +112,9 @@ public final class NettyTransport implements Transport {
     private volatile boolean carriesGroups;
     private volatile List<Peer> members = List.of();
     private volatile Optional<String> addressProblem = Optional.empty();
+    private volatile FoundingId founding = FoundingId.NONE;
+    private volatile boolean isOnlyVoter;
+    private volatile @Nullable TlsMark mark;
     private volatile boolean closed;
     private volatile @Nullable Running running;
 
@@ -117,7 +125,8 @@ public final class NettyTransport implements Transport {
             Channel server,
             ChannelGroup acceptedChannels,
             EventLoopGroup group,
-            EventLoopGroup publicGroup) {}
+            EventLoopGroup publicGroup,
+            @Nullable PortClosing closing) {}
 
     NettyTransport(TransportSettings settings) {
         this.settings = settings;
@@ -159,6 +168,7 @@ public final class NettyTransport implements Transport {
             }
             own = settings.ownAddress(node);
             server = MemberPort.bind(own.select(), local, group, accepted, links, tlsFailures);
+            requireClosed(server);
         } catch (Throwable failed) {
             closed = true;
             shutDown(local, group, links);
@@ -166,15 +176,27 @@ public final class NettyTransport implements Transport {
         }
         int port = ((InetSocketAddress) server.localAddress()).getPort();
         local.directory().advertise(settings.advertisedAddress(node, port));
-        Running current = new Running(local, links, server, accepted, group, publicGroupFor(group, node));
+        PortClosing closing = beginClosing(local, links, accepted);
+        Running current = new Running(local, links, server, accepted, group, publicGroupFor(group, node), closing);
         running = current;
         if (closed) {
             release(current);
             return;
         }
         reportAddress(node, own, (InetSocketAddress) server.localAddress());
+        applyFounding();
         applyMembers();
         server.config().setAutoRead(true);
+    }
+
+    /** Decides by the bound address, because a name can change its meaning. The port has accepted nothing yet. */
+    private void requireClosed(Channel server) {
+        try {
+            settings.requireClosed(((InetSocketAddress) server.localAddress()).getAddress());
+        } catch (IllegalArgumentException open) {
+            server.close();
+            throw open;
+        }
     }
 
     private void reportAddress(NodeId node, OwnAddress own, InetSocketAddress bound) {
@@ -184,7 +206,42 @@ public final class NettyTransport implements Transport {
                 new Address(NetUtil.toAddressString(bound.getAddress()), bound.getPort()));
         addressProblem = own.problemOf(bound.getAddress());
         addressProblem.ifPresent(problem -> LOG.warn("{}: {}", node, problem));
-        warnIfUnprotected(bound);
+    }
+
+    /** Returns whether the port demands TLS from its start, and records that in the directory. */
+    private boolean settleMark() throws IOException {
+        TlsSettings tls = settings.tls();
+        TlsMark known = mark;
+        boolean isRequired = tls != null
+                && tls.chosenMode() != TlsMode.OPTIONAL
+                && !(tls.insistsOnSecret() && known != null && known.mayHavePlainMembers());
+        if (known != null && isRequired) {
+            known.store();
+        } else if (known != null && settings.chosenMode() == TlsMode.OFF) {
+            known.remove(); // A later return to the secret then needs no downtime.
+        }
+        return isRequired;
+    }
+
+    private @Nullable PortClosing beginClosing(TransportContext local, PeerLinks links, ChannelGroup accepted) {
+        MemberTls tls = local.tls();
+        TlsMark known = mark;
+        if (tls == null || tls.isRequired() || settings.chosenMode() != null || known == null) {
+            return null;
+        }
+        PortClosing closing = new PortClosing(local, links, accepted, known);
+        tls.repeatUntil(closing::advance);
+        return closing;
+    }
+
+    private synchronized void applyFounding() {
+        Running current = running;
+        TlsSettings tls = settings.tls();
+        if (current != null) {
+            current.local()
+                    .directory()
+                    .affiliate(new Affiliation(founding, isOnlyVoter, tls != null && tls.insistsOnSecret()));
+        }
     }
 
     private EventLoopGroup publicGroupFor(EventLoopGroup group, NodeId node) {
@@ -193,7 +250,7 @@ public final class NettyTransport implements Transport {
                 : Objects.requireNonNullElse(settings.givenGroup(), group);
     }
 
-    private TransportContext newContext(Introduction self, Receiver receiver) {
+    private TransportContext newContext(Introduction self, Receiver receiver) throws IOException {
         NodeId node = self.self().node();
         PeerDirectory directory = new PeerDirectory(node, settings.peers(), joining);
         TransportLimits limits = settings.limits();
@@ -201,12 +258,14 @@ public final class NettyTransport implements Transport {
                 HandshakeInfo.of(self, new SecureRandom().nextLong(), NodeId.NONE, settings.carriedBytesMax());
         HandshakeInfo greeting = carriesGroups ? ofNode.asHost() : ofNode;
         TlsSettings tls = settings.tls();
+        boolean requiresTls = settleMark();
         return new TransportContext(
                 greeting,
                 new UntilClosed(receiver, () -> closed),
                 limits,
                 directory,
                 new PeerRegistry(greeting, directory),
+                new FoundingCheck(directory, limits, System::nanoTime),
                 new DuplicateNodes(limits, System::nanoTime),
                 new UnidentifiedConnections(limits.unidentifiedConnectionsMax()),
                 metrics,
@@ -218,6 +277,7 @@ public final class NettyTransport implements Transport {
                         ? null
                         : new MemberTls(
                                 tls,
+                                requiresTls,
                                 self,
                                 directory,
                                 settings.publicAddress(node),
@@ -225,10 +285,6 @@ public final class NettyTransport implements Transport {
                                 settings.sockets(),
                                 tlsFailures),
                 new ConcurrentHashMap<>());
-    }
-
-    void warnIfUnprotected(InetSocketAddress address) {
-        MemberPort.warnIfUnprotected(address, settings.plainByDefault(), tlsMode());
     }
 
     @Override
@@ -328,10 +384,16 @@ public final class NettyTransport implements Transport {
         return current == null || closed ? null : current.links().get(peer);
     }
 
-    /** Returns the TLS mode in effect. */
+    /** Returns the TLS mode in effect. It is {@code OPTIONAL} while a plain cluster moves to the secret. */
     public TlsMode tlsMode() {
-        TlsSettings tls = settings.tls();
-        return tls == null ? TlsMode.OFF : tls.mode();
+        Running current = running;
+        MemberTls started = current == null ? null : current.local().tls();
+        if (started != null) {
+            return started.isRequired() ? TlsMode.REQUIRED : TlsMode.OPTIONAL;
+        }
+        return settings.tls() == null
+                ? TlsMode.OFF
+                : Objects.requireNonNullElse(settings.chosenMode(), TlsMode.REQUIRED);
     }
 
     /** Returns the listening address with the actual port, or null before the start. */
@@ -411,6 +473,36 @@ public final class NettyTransport implements Transport {
         }
 
         @Override
+        public void checkPort(NodeId self) {
+            try {
+                if (settings.tls() == null && settings.chosenMode() == null) {
+                    settings.requireClosed(
+                            settings.ownAddress(self).select().resolveForBind().getAddress());
+                }
+            } catch (IOException noAddress) {
+                // The start reports this, and checks again.
+            }
+        }
+
+        @Override
+        public void useMark(TlsMark ofDirectory) {
+            mark = ofDirectory;
+        }
+
+        @Override
+        public void founding(FoundingId id, boolean votesAlone) {
+            founding = id;
+            isOnlyVoter = votesAlone;
+            applyFounding();
+        }
+
+        @Override
+        public List<String> openPorts() {
+            InetSocketAddress bound = closed ? null : localAddress();
+            return bound == null ? List.of() : settings.openPorts(bound);
+        }
+
+        @Override
         public void joining() {
             joining = true;
         }
@@ -446,7 +538,7 @@ public final class NettyTransport implements Transport {
         public Optional<Instant> certificateExpiry() {
             Running current = running;
             return Optional.ofNullable(current == null ? null : current.local().tls())
-                    .map(MemberTls::certificateExpiry);
+                    .flatMap(MemberTls::certificateExpiry);
         }
 
         @Override
@@ -465,6 +557,9 @@ public final class NettyTransport implements Transport {
             }
             problems.addAll(current.links().sizeProblems());
             problems.addAll(current.local().duplicates().problems());
+            problems.addAll(current.local().foundings().problems());
+            problems.addAll(
+                    current.closing() == null ? List.of() : current.closing().problems());
             return problems;
         }
 
@@ -488,10 +583,9 @@ public final class NettyTransport implements Transport {
         @Override
         public ConnectionSecurity security(NodeId peer) {
             Running current = running;
-            OutboundLink link = linkTo(peer);
-            return current == null || link == null
+            return current == null || closed
                     ? ConnectionSecurity.NOT_CONNECTED
-                    : link.security().combineWith(current.local().registry().security(peer));
+                    : current.links().security(peer);
         }
 
         @Override

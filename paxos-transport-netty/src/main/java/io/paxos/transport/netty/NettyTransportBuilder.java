@@ -58,6 +58,7 @@ public final class NettyTransportBuilder {
     private @Nullable TlsMode tlsMode;
     private int tlsReloadMillis = CertificateReloader.INTERVAL_MILLIS_DEFAULT;
     private InstantSource clock = InstantSource.system();
+    private Map<String, String> environment = System.getenv();
 
     NettyTransportBuilder() {}
 
@@ -179,17 +180,26 @@ public final class NettyTransportBuilder {
     }
 
     /**
-     * Sets the TLS mode. The default is {@code REQUIRED} with TLS files, and {@code OFF} without. An explicit {@code
-     * OFF} ignores the files and silences the warning about an unprotected port.
+     * Sets the TLS mode. By default, a node with a secret or own certificates requires TLS. A node of a plain cluster
+     * that gets the secret accepts plain TCP until all members have it. A node with neither starts only on loopback.
+     *
+     * <p>{@code OFF} and {@code OPTIONAL} open the port to any process, for example inside a service mesh. The node's
+     * health then has the code {@code open_port}.
      */
     public NettyTransportBuilder tlsMode(TlsMode mode) {
         tlsMode = Objects.requireNonNull(mode, "tlsMode");
         return this;
     }
 
-    /** Sets the time between two reads of the TLS files. Range: 10 ms to 1 hour. Default: 60 s. */
+    /** Sets the time between two reads of the secret's file or the TLS files. Range: 10 ms to 1 hour. Default: 60 s. */
     public NettyTransportBuilder tlsReloadInterval(Duration interval) {
         tlsReloadMillis = millisOf("tlsReloadInterval", interval, TransportLimits.TIMEOUT_MILLIS_MIN);
+        return this;
+    }
+
+    /** Replaces the environment variables, for tests. */
+    NettyTransportBuilder environment(Map<String, String> variables) {
+        environment = variables;
         return this;
     }
 
@@ -312,9 +322,9 @@ public final class NettyTransportBuilder {
     }
 
     /**
-     * Reads the TLS files, if any, and creates the transport. The node starts the transport.
+     * Reads the secret or the TLS files, if any, and creates the transport. The node starts the transport.
      *
-     * @throws IllegalArgumentException if no address is set, a number is out of range, or a TLS file is unusable
+     * @throws IllegalArgumentException if no address is set, a number is out of range, or a credential is unusable
      */
     public NettyTransport build() {
         checkArgument(bind != null || !peers.isEmpty(), "bind: missing; set bind, or include this node in the peers");
@@ -332,7 +342,7 @@ public final class NettyTransportBuilder {
                 deadPeerMillis,
                 reconnectMillisMin,
                 reconnectMillisMax);
-        boolean plainByDefault = tlsSource == null && tlsMode == null;
+        SecretSource usedSecret = checkSecret();
         EventLoopGroup loops = sockets == null ? SharedLoops.unwrap(eventLoopGroup) : eventLoopGroup;
         Sockets selected = sockets != null ? sockets : NativeSockets.suits(loops) ? Sockets.preferred() : Sockets.NIO;
         return new NettyTransport(new TransportSettings(
@@ -345,23 +355,48 @@ public final class NettyTransportBuilder {
                 sockets == null && loops == null && NativeSockets.isAvailable(),
                 loops,
                 eventLoopGroup,
-                loadTls(),
-                secret,
+                loadTls(usedSecret),
+                usedSecret,
                 frameBytesMax != null ? frameBytesMax : TransportLimits.defaultCarriedBytesMax(),
-                plainByDefault));
+                tlsMode));
     }
 
-    private @Nullable TlsSettings loadTls() {
-        TlsMode mode = Objects.requireNonNullElse(tlsMode, tlsSource == null ? TlsMode.OFF : TlsMode.REQUIRED);
-        if (mode == TlsMode.OFF) {
-            return null;
-        }
-        if (tlsSource == null) {
+    private @Nullable SecretSource checkSecret() {
+        if (secret != null && tlsSource != null) {
             throw new InvalidSettingException(
-                    "tlsMode: " + mode + " needs a certificate, a key and CAs; set tls", null, "tlsMode");
+                    "secret: a node has the secret or own certificates, and not both; remove secret or tls",
+                    null,
+                    "secret",
+                    "tls");
         }
         try {
-            return new TlsSettings(mode, TlsCredentials.load(tlsSource, clock), tlsReloadMillis, clock);
+            SecretSource used = secret != null || tlsSource != null
+                    ? secret
+                    : SecretSource.ofEnvironment(environment).orElse(null);
+            if (used != null) {
+                used.read();
+            }
+            return used;
+        } catch (IOException unusable) {
+            String reason = String.valueOf(unusable.getMessage());
+            throw new InvalidSettingException(
+                    reason.startsWith("secret: ") ? reason : "secret: " + reason, unusable, "secret");
+        }
+    }
+
+    private @Nullable TlsSettings loadTls(@Nullable SecretSource usedSecret) {
+        if (tlsMode == TlsMode.OFF || (tlsMode == null && tlsSource == null && usedSecret == null)) {
+            return null;
+        }
+        if (tlsSource == null && usedSecret == null) {
+            throw new InvalidSettingException(
+                    "tlsMode: " + tlsMode + " needs a secret, or a certificate, a key and CAs; set secret or tls",
+                    null,
+                    "tlsMode");
+        }
+        try {
+            TlsCredentials own = tlsSource == null ? null : TlsCredentials.load(tlsSource, clock);
+            return new TlsSettings(tlsMode, own, usedSecret, tlsReloadMillis, clock);
         } catch (IOException unusable) {
             throw new InvalidSettingException("tls: " + unusable.getMessage(), unusable, "tls");
         }

@@ -21,7 +21,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.netty.channel.EventLoopGroup;
@@ -43,7 +42,6 @@ import io.paxos.transport.netty.internal.member.NettyExtensions;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
@@ -507,20 +505,6 @@ class NettySocketsTest {
         public void refusedAsCopy(CopyRefusal refusal) {
             refusals.add(refusal);
         }
-    }
-
-    @Test
-    void onlyAnAddressThatOthersCanReachIsWarnedAbout() {
-        InetSocketAddress reachable = new InetSocketAddress("10.1.2.3", 7001);
-        builder().build().warnIfUnprotected(new InetSocketAddress(InetAddress.getLoopbackAddress(), 7001));
-        builder().tlsMode(TlsMode.OFF).build().warnIfUnprotected(reachable);
-        assertEquals(List.of(), lines(log));
-        builder().build().warnIfUnprotected(reachable);
-        assertEquals(
-                List.of("bind: 10.1.2.3 can be reached by others, and members are not authenticated; set tls, or"
-                        + " tlsMode OFF on a trusted network"),
-                lines(log));
-        assertEquals(Level.WARN, log.list.get(0).getLevel());
     }
 
     @Test

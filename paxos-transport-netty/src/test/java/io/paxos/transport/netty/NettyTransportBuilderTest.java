@@ -58,7 +58,9 @@ class NettyTransportBuilderTest {
         table.put(
                 "reconnect max: PT0S is outside the allowed range PT1S..PT1H",
                 b -> b.reconnect(Duration.ofSeconds(1), Duration.ZERO));
-        table.put("tlsMode: REQUIRED needs a certificate, a key and CAs; set tls", b -> b.tlsMode(TlsMode.REQUIRED));
+        table.put(
+                "tlsMode: REQUIRED needs a secret, or a certificate, a key and CAs; set secret or tls",
+                b -> b.tlsMode(TlsMode.REQUIRED));
         table.forEach((message, wrong) -> {
             NettyTransportBuilder builder = NettyTransport.builder().bind("localhost", 0);
             IllegalArgumentException refused = assertThrows(

@@ -55,6 +55,8 @@ public enum ProblemCode {
     CONFIRMATION_DUE,
     /** A notice: the encoded states differ, although the states may be equal. */
     BYTES_DIFFER,
+    /** A notice: a setting lets other machines use a port without a credential, or without encryption. */
+    OPEN_PORT,
     /** A reason from the application. */
     OTHER;
 

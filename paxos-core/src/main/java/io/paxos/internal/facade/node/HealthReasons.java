@@ -56,6 +56,8 @@ public final class HealthReasons {
         }
         reasons.addAll(ProblemCode.TRANSPORT.problems(
                 TransportExtensions.of(configuration.transport()).problems()));
+        reasons.addAll(ProblemCode.OPEN_PORT.problems(
+                TransportExtensions.of(configuration.transport()).openPorts()));
         reasons.addAll(ofRelease(status, configuration.stateMachine()));
         return reasons;
     }

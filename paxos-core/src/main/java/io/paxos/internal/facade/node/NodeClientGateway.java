@@ -319,6 +319,12 @@ public final class NodeClientGateway implements SessionGateway {
                 .toList();
     }
 
+    List<String> openEndpoints() {
+        return endpoints.stream()
+                .flatMap(endpoint -> endpoint.openPorts().stream())
+                .toList();
+    }
+
     Stream<RestartHazard> endpointHazards() {
         return endpoints.stream().flatMap(endpoint -> endpoint.restartHazards().stream());
     }

@@ -4,7 +4,9 @@ package io.paxos.internal.host.link;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.transport.RestartHazard;
+import io.paxos.internal.transport.TlsMark;
 import io.paxos.message.Frame;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
@@ -57,6 +59,16 @@ final class PlacementTransport extends SharedTransport {
     @Override
     public void addressHints(Map<NodeId, String> addresses) {
         sharedExtensions.addressHints(addresses);
+    }
+
+    @Override
+    public void useMark(TlsMark mark) {
+        sharedExtensions.useMark(mark);
+    }
+
+    @Override
+    public void founding(FoundingId founding, boolean isOnlyVoter) {
+        sharedExtensions.founding(founding, isOnlyVoter);
     }
 
     @Override

@@ -34,7 +34,7 @@ record EffectRouter(
     /** Called before this node stores the {@link Founding}: the id and initial membership of its cluster. */
     void onAdopting(Founding founding) {
         snapshots.setFounding(founding);
-        duties.members().onFounded(founding.membership());
+        duties.members().onFounded(founding);
         workers.onFounded(founding);
     }
 

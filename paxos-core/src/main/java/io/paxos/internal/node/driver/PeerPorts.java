@@ -2,6 +2,7 @@
 package io.paxos.internal.node.driver;
 
 import io.paxos.internal.model.MemberAddress;
+import io.paxos.model.FoundingId;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.List;
@@ -34,6 +35,9 @@ public interface PeerPorts {
     default boolean dropsLargeFrames() {
         return false;
     }
+
+    /** See {@code TransportExtensions.founding}. */
+    default void setFounding(FoundingId founding, boolean isOnlyVoter) {}
 
     /** See {@code TransportExtensions.addressHints}. */
     default void setAddressHints(Map<NodeId, String> addresses) {}

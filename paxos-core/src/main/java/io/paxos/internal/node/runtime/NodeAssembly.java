@@ -36,6 +36,7 @@ import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeLoad;
 import io.paxos.internal.node.work.NodeSeeds;
 import io.paxos.internal.node.work.VolumeShare;
+import io.paxos.internal.transport.TlsMark;
 import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.transport.Introduction;
 import java.io.IOException;
@@ -262,6 +263,8 @@ final class NodeAssembly {
         if (settings.startMode().mayJoin()) {
             TransportExtensions.of(components.transport()).joining();
         }
+        boolean isNew = recovered.founding() == null || recovered.boot() == 1;
+        TransportExtensions.of(components.transport()).useMark(new TlsMark(components.directory(), isNew));
         components.transport().start(new Introduction(settings.cluster(), recovered.self(), recovered.boot()), inbox);
         TransportExtensions.of(components.transport())
                 .advertisedAddress()

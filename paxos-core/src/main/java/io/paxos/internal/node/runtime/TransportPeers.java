@@ -83,6 +83,11 @@ final class TransportPeers implements PeerPorts {
     }
 
     @Override
+    public void setFounding(FoundingId founding, boolean isOnlyVoter) {
+        TransportExtensions.of(transport).founding(founding, isOnlyVoter);
+    }
+
+    @Override
     public void setAddressHints(Map<NodeId, String> addresses) {
         TransportExtensions.of(transport).addressHints(addresses);
     }

@@ -3,6 +3,7 @@ package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.message.Message;
 import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
@@ -15,6 +16,7 @@ import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.state.DivergenceDetector;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.protocol.MemberProgress;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -59,6 +61,8 @@ public final class KnownMembers {
     /** The membership version at which this node last compared its address with the log. */
     private long announcedVersion;
 
+    private FoundingId foundingId = FoundingId.NONE;
+
     KnownMembers(
             MemberId self,
             FrameFilter filter,
@@ -80,15 +84,16 @@ public final class KnownMembers {
 
     void recover(DurableState recovered, RestorePoint restored) {
         if (recovered.founding() != null) {
-            onFounded(recovered.founding().membership());
+            onFounded(recovered.founding());
             onChosen(recovered.history());
             onApplied(restored.members());
         }
     }
 
-    public void onFounded(Membership founding) {
-        onChosen(MembershipHistory.founded(founding));
-        onApplied(MemberTable.founded(founding));
+    public void onFounded(Founding founding) {
+        foundingId = founding.id();
+        onChosen(MembershipHistory.founded(founding.membership()));
+        onApplied(MemberTable.founded(founding.membership()));
     }
 
     /** Records the core's history. Ignores null, which means that the initial membership still applies. */
@@ -99,6 +104,7 @@ public final class KnownMembers {
         history = chosen;
         List<NodeId> nodes = new ArrayList<>(chosen.voterNodes());
         isOnlyVoter = nodes.equals(List.of(self.node()));
+        ports.peers().setFounding(foundingId, isOnlyVoter);
         nodes.addAll(chosen.current().learners());
         others = nodes.stream()
                 .distinct()

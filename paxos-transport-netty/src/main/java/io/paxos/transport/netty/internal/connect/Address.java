@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.regex.Matcher;
@@ -100,6 +101,13 @@ public record Address(String host, int port) {
         } catch (UnknownHostException unknown) {
             throw new IOException("cannot bind " + this + ": " + FailureText.of(unknown), unknown);
         }
+    }
+
+    /** Returns the IP address and the port of a socket, for messages. */
+    public static String describe(@Nullable SocketAddress socket) {
+        return socket instanceof InetSocketAddress resolved && !resolved.isUnresolved()
+                ? new Address(NetUtil.toAddressString(resolved.getAddress()), resolved.getPort()).toString()
+                : String.valueOf(socket);
     }
 
     /** If no candidate is local, returns the first one, so that the caller's bind reports the reason. */

@@ -12,11 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param status the sender's relation to the cluster, according to the sender's log
  * @param address where the sender accepts connections, or null. A wildcard host means the connection's source address
+ * @param affiliation tells the sender's cluster from others of its name
  */
-public record Announcement(SenderStatus status, @Nullable Address address) {
+public record Announcement(SenderStatus status, @Nullable Address address, Affiliation affiliation) {
 
     /** Represents a handshake message without an announcement, such as one from an older release. */
     static final Announcement NONE = new Announcement(SenderStatus.UNSTATED, null);
+
+    public Announcement(SenderStatus status, @Nullable Address address) {
+        this(status, address, Affiliation.NONE);
+    }
 
     /** The sender's relation to the cluster. The codes are part of the wire format. */
     public enum SenderStatus {

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.internal.member;
 import io.netty.buffer.ByteBuf;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.ClusterId;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   hello, welcome   node u32 | incarnation u64 | boot u64 | run u64 | other node u32 | group u32
  *                    | wire version min u16 | max u16 | frame bytes max u32 | cluster length u8 | cluster
  *                    | optional: status u8 | address length u8 | address
+ *                    | optional: flags u8 | founding u128
  *   refusal          reason u16 | text length u16 | text
  *   pong             optional: stalled milliseconds u32
  *   too large        bytes u32
@@ -50,6 +52,10 @@ public final class ControlCodec {
     private static final int FRAME_BYTES_MIN = HEADER_BYTES + CHECKSUM_BYTES;
     private static final int KIND_OFFSET = 6;
     private static final int TEXT_LENGTH_MAX = 512;
+
+    // The flags of a hello and a welcome.
+    private static final int ONLY_VOTER = 1;
+    private static final int INSISTS_ON_SECRET = 2;
 
     /** The code of a kind is its index plus one. */
     private static final List<Class<? extends ControlFrame>> KINDS = List.of(
@@ -105,6 +111,13 @@ public final class ControlCodec {
             byte[] address = Objects.toString(announcement.address(), "").getBytes(StandardCharsets.US_ASCII);
             out.put((byte) announcement.status().code());
             out.put((byte) address.length).put(address);
+        }
+        Affiliation affiliation = announcement.affiliation();
+        if (!affiliation.equals(Affiliation.NONE)) {
+            out.put((byte) ((affiliation.isOnlyVoter() ? ONLY_VOTER : 0)
+                    | (affiliation.insistsOnSecret() ? INSISTS_ON_SECRET : 0)));
+            out.putLong(affiliation.founding().high())
+                    .putLong(affiliation.founding().low());
         }
     }
 
@@ -226,7 +239,14 @@ public final class ControlCodec {
             return Announcement.NONE;
         }
         Announcement.SenderStatus status = Announcement.SenderStatus.ofCode(body.get());
-        return new Announcement(status, Address.parseOrNull(readText(Byte.toUnsignedInt(body.get()), body)));
+        Address address = Address.parseOrNull(readText(Byte.toUnsignedInt(body.get()), body));
+        return new Announcement(status, address, body.hasRemaining() ? readAffiliation(body) : Affiliation.NONE);
+    }
+
+    private static Affiliation readAffiliation(ByteBuffer body) {
+        int flags = body.get();
+        FoundingId founding = new FoundingId(body.getLong(), body.getLong());
+        return new Affiliation(founding, (flags & ONLY_VOTER) != 0, (flags & INSISTS_ON_SECRET) != 0);
     }
 
     private static String readText(int length, ByteBuffer body) {

@@ -85,7 +85,11 @@ public sealed interface ControlFrame {
         /** The two ends serve different consensus groups. See {@link HandshakeInfo#group}. */
         OTHER_GROUP(8),
         /** The certificate is not valid for the claimed node. The text gives no details. */
-        NOT_AUTHENTICATED(9);
+        NOT_AUTHENTICATED(9),
+        /** The clusters have the same name, but were created separately. */
+        OTHER_FOUNDING(10),
+        /** The receiver's directory is new, and it has not reached the sender's cluster at its own list of peers. */
+        NOT_CONFIRMED(11);
 
         private final int code;
 

@@ -65,6 +65,10 @@ public record HandshakeInfo(
         return with(node, group, announced);
     }
 
+    Affiliation affiliation() {
+        return announcement.affiliation();
+    }
+
     /** Returns the highest frame version that both ends read. The two ranges must overlap. */
     int commonVersion(HandshakeInfo peer) {
         return Math.min(wireVersionMax, peer.wireVersionMax);

@@ -13,6 +13,7 @@ import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.PieceMemory;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.ForeignProtocol;
@@ -71,6 +72,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         void onPeerConnected(HandshakeInfo hello, @Nullable SocketAddress source);
 
         default void onPeerDisconnected(HandshakeInfo hello) {}
+
+        /** Reports that a cluster has connected, which this new node should try to reach at its own peers. */
+        default void onUnconfirmedCluster() {}
     }
 
     private enum State {
@@ -168,9 +172,12 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         super.channelActive(ctx);
     }
 
-    /** An event that closes an unidentified connection to admit a newer one. */
-    private enum Evicted {
-        TOO_MANY
+    /** The events that close a connection from outside. */
+    enum Evicted {
+        /** Closes an unidentified connection, to admit a newer one. */
+        TOO_MANY,
+        /** Closes a plain connection, because the port has begun to require TLS. */
+        PLAIN
     }
 
     @Override
@@ -180,6 +187,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
                     ctx,
                     "more than " + local.limits().unidentifiedConnectionsMax()
                             + " connections have sent no hello, and this was the oldest");
+        }
+        if (event == Evicted.PLAIN && security == ConnectionSecurity.PLAIN) {
+            close(ctx);
         }
         if (event instanceof SslHandshakeCompletionEvent handshake
                 && handshake.cause() instanceof SSLException failed) {
@@ -191,7 +201,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private void onTlsFailure(SSLException failure) {
         if (state == State.UNIDENTIFIED) {
             state = State.CLOSED;
-            reportUnidentified("the TLS handshake failed: " + FailureText.of(failure));
+            boolean usesSecret = local.tls() != null && local.tls().usesSecret();
+            reportUnidentified("the TLS handshake failed: " + FailureText.of(failure)
+                    + (usesSecret ? "; it may have another secret" : ""));
         }
     }
 
@@ -246,6 +258,16 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             refuse(ctx, NOT_AUTHENTICATED, "refused " + remote + ": it claims to be " + claimed + ", but " + failure);
             return;
         }
+        if (local.hidesOtherSecret(ctx.channel(), hello)) {
+            refuse(
+                    ctx,
+                    NOT_AUTHENTICATED,
+                    "refused " + claimed + " at " + remote + ": it has not shown this node's secret");
+            return;
+        }
+        if (refusesFounding(ctx, hello)) {
+            return;
+        }
         ControlFrame.Refusal refusal = local.registry().admit(hello, this);
         if (refusal != null && refusal.isExpectedBy(hello.announcement())) {
             if (local.registry().noteJoiner(claimed)) {
@@ -266,6 +288,27 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         HandshakeInfo welcome = local.greetingFor(hello.self().node());
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(new ControlFrame.Welcome(welcome))));
         listener.onPeerConnected(hello, ctx.channel().remoteAddress());
+    }
+
+    /** Precedes the registry, which would take a node of another cluster for a second process of a member. */
+    private boolean refusesFounding(ChannelHandlerContext ctx, HandshakeInfo hello) {
+        ControlFrame.Refusal refusal = hello.cluster().equals(local.greeting().cluster())
+                ? local.foundings()
+                        .refusalOf(hello, Address.describe(ctx.channel().remoteAddress()))
+                : null;
+        if (refusal == null) {
+            return false;
+        }
+        if (refusal.reason() == ControlFrame.Reason.NOT_CONFIRMED) { // usual while a node joins
+            sendRefusal(ctx, refusal);
+            listener.onUnconfirmedCluster();
+        } else {
+            refuse(
+                    ctx,
+                    refusal,
+                    "refused " + hello.self() + " at " + remote + " of another cluster: " + refusal.text());
+        }
+        return true;
     }
 
     private void refuse(ChannelHandlerContext ctx, ControlFrame.Refusal refusal, String warning) {

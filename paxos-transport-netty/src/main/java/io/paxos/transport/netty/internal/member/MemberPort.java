@@ -8,22 +8,15 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.util.NetUtil;
-import io.paxos.transport.netty.NettyTransport;
-import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.ListeningPort;
 import io.paxos.transport.netty.internal.guard.TlsDetector;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Opens the port on which a transport accepts the connections of other members. */
 public final class MemberPort {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
-
     private static final int SERVER_BACKLOG = 128;
 
     private MemberPort() {}
@@ -69,22 +62,5 @@ public final class MemberPort {
             }
             return true;
         });
-    }
-
-    public static void warnIfUnprotected(InetSocketAddress address, boolean plainByDefault, TlsMode mode) {
-        if (address.getAddress().isLoopbackAddress()) {
-            return;
-        }
-        if (plainByDefault) {
-            LOG.warn(
-                    "bind: {} can be reached by others, and members are not authenticated; set tls, or tlsMode OFF on"
-                            + " a trusted network",
-                    NetUtil.toAddressString(address.getAddress()));
-        } else if (mode == TlsMode.OPTIONAL) {
-            LOG.warn(
-                    "bind: {} can be reached by others, and optional TLS also admits plain TCP; require TLS when all"
-                            + " members use it",
-                    NetUtil.toAddressString(address.getAddress()));
-        }
     }
 }

@@ -12,7 +12,6 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.TlsFiles;
-import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
@@ -20,6 +19,7 @@ import io.paxos.transport.netty.internal.tls.CaTrust;
 import io.paxos.transport.netty.internal.tls.CertificateNames;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
+import java.io.IOException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -27,14 +27,16 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -50,6 +52,8 @@ import org.jspecify.annotations.Nullable;
 public final class MemberTls {
     /** A dead peer never reads the TLS close notice, so closing waits only briefly for it. */
     private static final long CLOSE_NOTIFY_MILLIS_MAX = 100;
+
+    private static final long STEP_MILLIS = 100;
 
     /**
      * Sizes the queue of handshake tasks. An open connection has at most one queued task. The factor is higher because
@@ -68,24 +72,28 @@ public final class MemberTls {
     private final ChannelGroup probes = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     private final ThreadPoolExecutor handshakes;
     private final ScheduledThreadPoolExecutor reloads;
+    private volatile boolean isRequired;
 
     public MemberTls(
             TlsSettings settings,
+            boolean isRequired,
             Introduction introduction,
             PeerDirectory directory,
             @Nullable Address ownAddress,
             TransportLimits limits,
             Sockets sockets,
-            TlsFailures failures) {
+            TlsFailures failures)
+            throws IOException {
         NodeId node = introduction.self().node();
         this.settings = settings;
+        this.isRequired = isRequired;
         this.cluster = introduction.cluster();
         this.directory = directory;
         this.failures = failures;
         this.reloader = new CertificateReloader(
                 node.toString(),
-                "TLS between members is " + settings.mode().name().toLowerCase(Locale.ROOT),
-                settings.credentials(),
+                "TLS between members is " + (isRequired ? "required" : "optional"),
+                settings.credentialsOf(introduction),
                 new MemberRules(cluster, node, ownAddress),
                 settings.clock());
         this.connected = new ConnectedMembers(node, this::probe);
@@ -98,6 +106,7 @@ public final class MemberTls {
                 new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(tasksMax), threads);
         this.reloads =
                 new ScheduledThreadPoolExecutor(1, EventLoops.daemonThreadFactory("paxos-" + node + "-tls-reload"));
+        reloads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // reload logs its failures, and close cancels it
@@ -135,12 +144,49 @@ public final class MemberTls {
         reloads.shutdown();
     }
 
-    boolean isRequired() {
-        return settings.mode() == TlsMode.REQUIRED;
+    public boolean isRequired() {
+        return isRequired;
     }
 
-    public Instant certificateExpiry() {
-        return reloader.current().expiry();
+    void require() {
+        isRequired = true;
+    }
+
+    boolean usesSecret() {
+        return settings.secret() != null;
+    }
+
+    /** Records for the health that a connection to the peer failed because of TLS. */
+    void onFailure(NodeId peer, Address address, String reason) {
+        failures.onFailure(
+                peer,
+                reason
+                        + (usesSecret()
+                                ? "; the process at " + address
+                                        + " has another secret, or none. Give all members the same one"
+                                : "; check the certificates, CA files and TLS modes of both nodes"));
+    }
+
+    /** Repeats the step on the thread that reads the files, until it returns true. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the step reports its failures, and close cancels it
+    public void repeatUntil(BooleanSupplier step) {
+        try {
+            reloads.schedule(
+                    () -> {
+                        if (!step.getAsBoolean()) {
+                            repeatUntil(step);
+                        }
+                    },
+                    STEP_MILLIS,
+                    TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closed) {
+            // The transport has ended, and its port with it.
+        }
+    }
+
+    /** Returns an empty optional with a secret, which never expires. */
+    public Optional<Instant> certificateExpiry() {
+        return usesSecret() ? Optional.empty() : Optional.of(reloader.current().expiry());
     }
 
     /** Creates an engine with its first message prepared. This generates keys, so it must not run on an I/O thread. */

@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.CopyRefusal;
+import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
@@ -176,6 +177,12 @@ public final class OutboundConnection extends ByteToMessageDecoder {
             close(ctx, "it admits this node once the node is added as a member");
             return;
         }
+        if (refusal.reason() == ControlFrame.Reason.NOT_CONFIRMED) {
+            local.metrics().hellosRefused.increment();
+            close(ctx, refusal.text());
+            return;
+        }
+        local.foundings().onRefusal(peer, Address.describe(ctx.channel().remoteAddress()), refusal);
         local.duplicates().onRefusal(local.greeting().self().node(), refusal);
         closeRefused(ctx, "refused by " + peer + " (" + refusal.reason() + "): " + refusal.text());
         CopyRefusal.Why why = refusal.reason().copyEvidence();

@@ -282,6 +282,10 @@ public final class OutboundLink implements PeerConnector.Listener {
         connector.wake();
     }
 
+    void closeIfPlain() {
+        connector.closeIfPlain();
+    }
+
     void close() {
         EventLoops.executeUnlessShutDown(loop, ends::close);
         connector.close();

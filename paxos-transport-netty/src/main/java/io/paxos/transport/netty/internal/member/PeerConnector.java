@@ -175,6 +175,15 @@ public final class PeerConnector implements OutboundConnection.Owner {
         return connectedProcess;
     }
 
+    /** Closes a connection that uses plain TCP. Any thread may call it. */
+    void closeIfPlain() {
+        EventLoops.executeUnlessShutDown(loop, () -> {
+            if (channel != null && channel.isActive() && ChannelSecurity.of(channel) == ConnectionSecurity.PLAIN) {
+                channel.close();
+            }
+        });
+    }
+
     /** Closes the connection permanently. Any thread may call it. */
     void close() {
         EventLoops.executeUnlessShutDown(loop, () -> {
@@ -307,6 +316,9 @@ public final class PeerConnector implements OutboundConnection.Owner {
         Address used = Objects.requireNonNull(address);
         Address announced = answer.announcement().usableAddress(openChannel.remoteAddress());
         addresses.onConnected(used, announced);
+        if (used.equals(local.directory().configuredAddress(peer))) {
+            local.foundings().onReached(answer);
+        }
         connectedProcess =
                 new MemberAddress(answer.self(), answer.boot(), used.equals(announced) ? used.toString() : "");
         if (local.tls() != null) {
@@ -358,7 +370,7 @@ public final class PeerConnector implements OutboundConnection.Owner {
         String tlsFailureToLog = tlsRejected ? reason : tlsFailure;
         if (tlsFailureToLog != null && state == State.CONNECTING) {
             if (local.tls() != null) {
-                local.tls().failures.onFailure(peer, tlsFailureToLog);
+                local.tls().onFailure(peer, Objects.requireNonNull(address), tlsFailureToLog);
             }
             warnings.warn(
                     RateLimitedLog.Kind.REFUSED,

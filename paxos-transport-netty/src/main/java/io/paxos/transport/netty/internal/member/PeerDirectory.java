@@ -32,6 +32,7 @@ public final class PeerDirectory {
     private volatile Map<NodeId, Peer> peersInLog = Map.of();
     private volatile Map<NodeId, String> hints = Map.of();
     private volatile @Nullable Address ownAddress;
+    private volatile Affiliation affiliation = Affiliation.NONE;
 
     /** @param joining whether this node was started to join an existing cluster, which must first add it as a member */
     public PeerDirectory(NodeId self, Map<NodeId, Address> configuredAddresses, boolean joining) {
@@ -56,11 +57,35 @@ public final class PeerDirectory {
         ownAddress = Address.parseOrNull(address.toString());
     }
 
+    public void affiliate(Affiliation current) {
+        affiliation = current;
+    }
+
+    Affiliation affiliation() {
+        return affiliation;
+    }
+
     public Announcement announcement() {
         if (peersInLog.containsKey(self)) {
-            return new Announcement(SenderStatus.LISTED, ownAddress);
+            return new Announcement(SenderStatus.LISTED, ownAddress, affiliation);
         }
-        return new Announcement(joining ? SenderStatus.JOINING : SenderStatus.UNSTATED, ownAddress);
+        return new Announcement(joining ? SenderStatus.JOINING : SenderStatus.UNSTATED, ownAddress, affiliation);
+    }
+
+    boolean hasConfiguredPeer() {
+        return configuredAddresses.keySet().stream().anyMatch(node -> !node.equals(self));
+    }
+
+    /** Returns the other current members, or null until the node has reported its members. */
+    @Nullable
+    List<NodeId> otherMembers() {
+        Map<NodeId, Peer> known = peersInLog;
+        return known.isEmpty()
+                ? null
+                : known.values().stream()
+                        .filter(peer -> !peer.removed() && !peer.node().equals(self))
+                        .map(Peer::node)
+                        .toList();
     }
 
     boolean isKnown(NodeId node) {

@@ -91,6 +91,23 @@ public final class PeerLinks implements InboundConnection.PeerListener {
     }
 
     @Override
+    public void onUnconfirmedCluster() {
+        links.values().forEach(OutboundLink::wake);
+    }
+
+    /** Returns whether the open connections to and from a peer use TLS. */
+    public ConnectionSecurity security(NodeId peer) {
+        OutboundLink link = links.get(peer);
+        return link == null
+                ? ConnectionSecurity.NOT_CONNECTED
+                : link.security().combineWith(local.registry().security(peer));
+    }
+
+    void closePlainLinks() {
+        links.values().forEach(OutboundLink::closeIfPlain);
+    }
+
+    @Override
     public void onFrameTooLarge(HandshakeInfo hello, int bytes) {
         OutboundLink link = links.get(hello.self().node());
         if (link != null) {

@@ -28,7 +28,7 @@ public final class TlsFailures {
         this.nanoTime = nanoTime;
     }
 
-    /** Records that a connection to the peer failed because of TLS. */
+    /** Records that a connection to the peer failed because of TLS. The reason includes the remedy. */
     public void onFailure(NodeId peer, String reason) {
         byPeer.values().removeIf(failure -> !isRecent(failure));
         byPeer.put(peer, new Failure(reason, nanoTime.getAsLong()));
@@ -58,14 +58,13 @@ public final class TlsFailures {
         for (NodeId peer : unreachable) {
             Failure failure = byPeer.get(peer);
             if (failure != null && isRecent(failure)) {
-                problems.add("TLS with " + peer + " fails: " + failure.text()
-                        + "; check the certificates, CA files and TLS modes of both nodes");
+                problems.add("TLS with " + peer + " fails: " + failure.text());
             }
         }
         Failure unexpected = unexpectedTls;
         if (!unreachable.isEmpty() && unexpected != null && isRecent(unexpected)) {
             problems.add("TLS is off on this node, but " + unexpected.text() + " connects with TLS; if " + unreachable
-                    + " require TLS, give this node a certificate");
+                    + " require TLS, give this node their secret or a certificate");
         }
         return problems;
     }

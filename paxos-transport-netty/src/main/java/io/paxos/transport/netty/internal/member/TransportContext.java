@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param greeting this node's identity for handshakes; {@link #greetingFor} adds the recipient
  * @param directory the known peers and their addresses
  * @param registry decides which connections to admit
+ * @param foundings keeps other clusters of this name away
  * @param duplicates the node ids under which two processes run
  * @param unidentified inbound connections whose sender has not identified itself yet
  * @param warnings logs warnings that other processes can trigger
@@ -31,6 +32,7 @@ public record TransportContext(
         TransportLimits limits,
         PeerDirectory directory,
         PeerRegistry registry,
+        FoundingCheck foundings,
         DuplicateNodes duplicates,
         UnidentifiedConnections unidentified,
         TransportMetrics metrics,
@@ -62,6 +64,13 @@ public record TransportContext(
 
     boolean requiresTls() {
         return tls != null && tls.isRequired();
+    }
+
+    /** Two nodes that have a secret use plain TCP only after TLS has failed, so their secrets may differ. */
+    boolean hidesOtherSecret(Channel channel, HandshakeInfo theirs) {
+        return ChannelSecurity.of(channel) == ConnectionSecurity.PLAIN
+                && theirs.affiliation().insistsOnSecret()
+                && directory.affiliation().insistsOnSecret();
     }
 
     /** Returns null if the other end of the channel may act as the given node, or else the reason for the log. */

@@ -3,13 +3,20 @@ package io.paxos.transport.netty.internal.member;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.NetUtil;
+import io.paxos.internal.base.InvalidSettingException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import io.paxos.transport.netty.internal.tls.SecretSource;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -25,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * @param eventLoopGroup the application's event loops, or null if the transport creates its own
  * @param givenGroup the group that the application passed; {@code eventLoopGroup} is the same group, unwrapped
  * @param tls null in mode {@link TlsMode#OFF}
+ * @param secret also serves the node's other ports, in any mode
  * @param carriedBytesMax the largest frame that the transport sends and receives; at least {@code frameBytesMax}
- * @param plainByDefault whether the application set neither TLS files nor a mode
+ * @param chosenMode null if the application has set no mode
  */
 public record TransportSettings(
         @Nullable Address bind,
@@ -41,7 +49,7 @@ public record TransportSettings(
         @Nullable TlsSettings tls,
         @Nullable SecretSource secret,
         int carriedBytesMax,
-        boolean plainByDefault) {
+        @Nullable TlsMode chosenMode) {
 
     public TransportSettings {
         peers = new TreeMap<>(peers);
@@ -62,6 +70,30 @@ public record TransportSettings(
         Map<NodeId, Address> others = new TreeMap<>(peers);
         others.remove(node);
         return new OwnAddress(bindAddress(node), others.values());
+    }
+
+    /** Refuses to listen on an address at which any process of another machine could act as a member. */
+    public void requireClosed(InetAddress bound) {
+        if (tls == null && chosenMode == null && !bound.isLoopbackAddress()) {
+            throw new InvalidSettingException(
+                    "secret: missing, and other machines can reach the member port on " + NetUtil.toAddressString(bound)
+                            + ". Create one secret with `" + ClusterSecret.COMMAND + "`, and give that file to every"
+                            + " node, with secretFile or the variable " + SecretSource.FILE_VARIABLE
+                            + ". If a service mesh protects the port, set tlsMode to OFF",
+                    null,
+                    "secret",
+                    "tlsMode");
+        }
+    }
+
+    /** Returns a sentence for the health if the chosen mode opens the port to other machines. */
+    public List<String> openPorts(InetSocketAddress bound) {
+        return chosenMode == null
+                        || chosenMode == TlsMode.REQUIRED
+                        || bound.getAddress().isLoopbackAddress()
+                ? List.of()
+                : List.of("the member port " + Address.describe(bound) + " serves any process, because its TLS mode is "
+                        + chosenMode.name().toLowerCase(Locale.ROOT));
     }
 
     /** Returns the configured address at which peers reach the node, or null. */

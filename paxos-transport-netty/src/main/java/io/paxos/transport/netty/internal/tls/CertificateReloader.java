@@ -13,6 +13,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -79,7 +80,9 @@ public final class CertificateReloader {
     /** Logs the validity and the defects of the current credentials. */
     public void report() {
         String cas = source.casName() == null ? "" : ", and " + source.casName() + " with " + countOfCas();
-        LOG.info("{}: {}; loaded {}, valid until {}{}", owner, state, source.certificateName(), current.expiry(), cas);
+        String ofFiles = source.certificateName() + ", valid until " + current.expiry() + cas;
+        LOG.info(
+                "{}: {}; loaded {}", owner, state, Objects.requireNonNullElse(SecretSource.describe(current), ofFiles));
         defectsOf(current).values().forEach(defect -> LOG.warn("{}: peers may refuse this node: {}", owner, defect));
         warnOfExpiry();
         updateProblems();

@@ -23,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * The secret of a cluster: a small CA, with which each node signs its own certificates. Immutable.
@@ -142,6 +143,11 @@ public final class ClusterSecret {
     private static X509Certificate certificateOf(byte[] der) throws CertificateException {
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+    }
+
+    /** Returns the last word of a CA's name, which is random and no secret. */
+    static String idOf(X500Principal name) {
+        return PlainText.oneLine(name.getName().substring(name.getName().lastIndexOf(' ') + 1));
     }
 
     /** Returns the certificate of each entry, in the order of the text. */

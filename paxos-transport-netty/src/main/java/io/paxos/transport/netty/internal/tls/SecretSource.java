@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The place of a {@link ClusterSecret}, which provides the credentials of each port of a node. Thread-safe. */
@@ -93,6 +94,19 @@ public final class SecretSource {
             device.inetAddresses().map(NetUtil::toAddressString).forEach(names::add);
         }
         return new Issuer(List.copyOf(names), false);
+    }
+
+    /** Names the secrets in use, so that an operator can follow a replacement. Null for any other credentials. */
+    static @Nullable String describe(TlsCredentials credentials) {
+        if (!(credentials.source() instanceof Issuer issuer)) {
+            return null;
+        }
+        String trusted = credentials.cas().stream()
+                .map(ca -> ClusterSecret.idOf(ca.getSubjectX500Principal()))
+                .collect(Collectors.joining(", "));
+        return issuer + "; signs with "
+                + ClusterSecret.idOf(credentials.certificate().getIssuerX500Principal())
+                + (trusted.isEmpty() ? "" : ", and trusts " + trusted);
     }
 
     @Override

@@ -78,6 +78,7 @@ public final class Fixtures {
                 limits,
                 directory,
                 new PeerRegistry(self, directory),
+                new FoundingCheck(directory, limits, System::nanoTime),
                 new DuplicateNodes(limits, System::nanoTime),
                 new UnidentifiedConnections(limits.unidentifiedConnectionsMax()),
                 new TransportMetrics(),
