@@ -15,7 +15,7 @@ final class SwitchMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("switch-beside-old-member", "V12", "a log switches although a member runs an old version")
-                        .in("FormatSwitch", ">= FrameFormat.NEW_FORMATS_VERSION", ">= FrameFormat.SETTINGS_VERSION")
+                        .in("FormatSwitch", ">= FrameFormat.NEW_FORMATS_VERSION", ">= FrameFormat.PEER_VERSION_MIN")
                         .caughtBy(LEADER + "anOldConnectionHoldsTheSwitchBackDespiteAnEarlierReport", SCRIPTED),
                 Mutant.of("switch-trusts-transport", "V12", "a log switches without a member's own report")
                         .in("FormatSwitch", " && !settings.mayBeOlder(node)", "")
