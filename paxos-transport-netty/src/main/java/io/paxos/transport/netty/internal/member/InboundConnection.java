@@ -13,11 +13,11 @@ import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.PieceMemory;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.ForeignProtocol;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -293,8 +293,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     /** Precedes the registry, which would take a node of another cluster for a second process of a member. */
     private boolean refusesFounding(ChannelHandlerContext ctx, HandshakeInfo hello) {
         ControlFrame.Refusal refusal = hello.cluster().equals(local.greeting().cluster())
-                ? local.foundings()
-                        .refusalOf(hello, Address.describe(ctx.channel().remoteAddress()))
+                ? local.foundings().refusalOf(hello, hostOf(ctx.channel().remoteAddress()))
                 : null;
         if (refusal == null) {
             return false;
@@ -309,6 +308,11 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
                     "refused " + hello.self() + " at " + remote + " of another cluster: " + refusal.text());
         }
         return true;
+    }
+
+    /** Omits the port, which differs for each connection. */
+    private static String hostOf(@Nullable SocketAddress source) {
+        return source instanceof InetSocketAddress socket ? socket.getHostString() : String.valueOf(source);
     }
 
     private void refuse(ChannelHandlerContext ctx, ControlFrame.Refusal refusal, String warning) {
