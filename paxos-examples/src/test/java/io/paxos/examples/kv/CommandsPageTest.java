@@ -56,10 +56,8 @@ class CommandsPageTest {
 
     @Test
     void thePageListsExactlyThePathsOfTheAdminPort() throws IOException {
-        Set<String> existing = new TreeSet<>();
-        for (String file : List.of("AdminRoutes.java", "ChangeRoutes.java", "FailedCommandRoutes.java")) {
-            existing.addAll(MarkdownPage.findAll("\"(/[a-z-]*)\"", Files.readString(ADMIN_SOURCES.resolve(file))));
-        }
+        String source = Files.readString(ADMIN_SOURCES.resolve("AdminPath.java"));
+        Set<String> existing = new TreeSet<>(MarkdownPage.findAll("\"(/[a-z-]*)\"", source));
 
         assertEquals(existing, new TreeSet<>(MarkdownPage.findAll("`(?:GET|POST) (/[a-z-]*)`", page.text())));
     }

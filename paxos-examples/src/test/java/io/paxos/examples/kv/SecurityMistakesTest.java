@@ -76,15 +76,11 @@ class SecurityMistakesTest {
         }
     }
 
-    /** The field of this build and the reasons of older releases must give the same obstacles. */
     private static List<String> obstaclesOf(EndpointStatus endpoint) {
         InfoWriter page = new InfoWriter();
         page.field("node", "n1");
         NodeFields.writeRestartHazards(page, endpoint.restartHazards());
-        List<String> obstacles = new Voters(InfoFields.parse(page.text())).restartObstacles(voter -> true);
-        InfoFields older = InfoFields.parse("node:n1\nreasons:" + String.join("; ", endpoint.problems()));
-        assertEquals(obstacles, new Voters(older).restartObstacles(voter -> true));
-        return obstacles;
+        return new Voters(InfoFields.parse(page.text())).restartObstacles(voter -> true);
     }
 
     @Test

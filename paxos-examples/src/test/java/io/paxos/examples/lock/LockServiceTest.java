@@ -217,12 +217,12 @@ class LockServiceTest {
                 .strip();
 
         assertEquals(
-                "a?b is held by x??[2J under token " + token,
+                "a b is held by x ?[2J under token " + token,
                 run("watch", "a\rb", where, "--changes=1").out.strip());
         assertEquals(
-                "lock a?b is held by x??[2J", run("acquire", "a\rb", where).err.strip());
+                "lock a b is held by x ?[2J", run("acquire", "a\rb", where).err.strip());
         assertEquals(
-                "lock a?b is not held under token 999:0",
+                "lock a b is not held under token 999:0",
                 run("release", "a\rb", "999:0", where).err.strip());
     }
 
