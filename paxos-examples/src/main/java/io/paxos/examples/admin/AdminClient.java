@@ -6,7 +6,11 @@ import static io.paxos.examples.cli.BadFlagException.readFlags;
 import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.examples.login.ServerLogin;
+import io.paxos.examples.login.ServerLogin.NotAdmittedException;
+import io.paxos.examples.login.ServerTrust;
 import io.paxos.internal.base.PlainText;
+import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,14 +20,17 @@ import java.net.Proxy;
 import java.net.SocketException;
 import java.net.URI;
 import java.util.List;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
 
 /**
  * Sends requests to the admin port of one node. It uses no proxy and follows no redirect, so that the secret reaches
  * only that node.
  *
+ * @param login provides the CAs for {@code https}. An admin port has no users
  * @param timeoutMillis applies to connecting, and to each read
  */
-public record AdminClient(ServerAddress server, int timeoutMillis) {
+public record AdminClient(ServerAddress server, ServerLogin login, int timeoutMillis) {
 
     private static final int REPLY_BYTES_MAX = 1 << 20;
 
@@ -40,18 +47,24 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
     }
 
     /** Reads the value of {@code --server}, which must be one admin port. */
-    static AdminClient of(String server, int timeoutMillis) {
+    static AdminClient of(String server, ServerLogin login, int timeoutMillis) {
         List<ServerAddress> addresses =
                 server.isEmpty() ? List.of() : readFlags(() -> ServerAddress.parseList("--server", server));
         checkFlag(
                 addresses.size() == 1 && addresses.get(0).isHttp(),
                 "--server: name one admin port, as http://HOST:PORT");
-        return new AdminClient(addresses.get(0), timeoutMillis);
+        return new AdminClient(addresses.get(0), login, timeoutMillis);
+    }
+
+    static AdminClient of(String server, int timeoutMillis) {
+        return of(server, ServerLogin.NONE, timeoutMillis);
     }
 
     /** Reads a path. */
     public AdminReply get(String path) throws IOException {
-        return replyOf(open(path), REPLY_BYTES_MAX);
+        HttpURLConnection connection = open(path);
+        connect(connection);
+        return replyOf(connection, REPLY_BYTES_MAX);
     }
 
     /** Requests a change. */
@@ -62,6 +75,7 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
         if (!secret.isEmpty()) {
             connection.setRequestProperty("Authorization", "Bearer " + secret);
         }
+        connect(connection);
         try (OutputStream out = connection.getOutputStream()) {
             out.write(body.getBytes(UTF_8));
         }
@@ -82,6 +96,23 @@ public record AdminClient(ServerAddress server, int timeoutMillis) {
         connection.setConnectTimeout(timeoutMillis);
         connection.setReadTimeout(timeoutMillis);
         return connection;
+    }
+
+    /** Completes any TLS handshake, so that its failure is known to precede the request. */
+    private void connect(HttpURLConnection connection) throws IOException {
+        ServerTrust trust = login.trust();
+        if (trust != null && connection instanceof HttpsURLConnection secured) {
+            trust.applyTo(secured);
+        } else if (trust != null && trust.isOfSecret()) {
+            throw new NotAdmittedException("--trust needs TLS; write https://" + server.address());
+        }
+        try {
+            connection.connect();
+        } catch (SSLException failed) {
+            throw new NotAdmittedException("the TLS handshake failed: " + FailureText.of(failed)
+                    + (trust == null ? "; set --trust" : "; check " + trust.option())
+                    + ", and check that the node runs with the cluster's secret");
+        }
     }
 
     private static AdminReply replyOf(HttpURLConnection connection, int bytesMax) throws IOException {

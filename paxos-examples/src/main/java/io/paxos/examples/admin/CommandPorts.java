@@ -116,7 +116,7 @@ public final class CommandPorts {
     public PortReply ask(ServerAddress server, @Nullable String change) {
         try {
             if (server.isHttp()) {
-                AdminClient client = new AdminClient(server, REPLY_TIMEOUT_MILLIS);
+                AdminClient client = new AdminClient(server, login, REPLY_TIMEOUT_MILLIS);
                 var reply = change == null ? client.get(path()) : client.post(path(), change, secret);
                 return PortReply.parse((reply.isSuccess() ? "+" : "-") + reply.text());
             }

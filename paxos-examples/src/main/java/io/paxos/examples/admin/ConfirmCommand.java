@@ -4,6 +4,7 @@ package io.paxos.examples.admin;
 import static io.paxos.examples.cli.BadFlagException.readFlags;
 
 import io.paxos.examples.cli.Subcommand;
+import io.paxos.examples.login.TrustOptions;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Parameters;
         name = "confirm",
         description =
                 "Raises the agreed release of the state machine. No member can return to an older one afterwards.",
-        footer = {"", "Example:", "  paxos-kv confirm 2 --server http://10.0.0.1:8001"})
+        footer = {"", "Example:", "  paxos-kv confirm 2 --server https://10.0.0.1:8001 --trust cluster.public"})
 public final class ConfirmCommand extends Subcommand implements Callable<Integer> {
     private static final int TIMEOUT_MILLIS = 30_000;
 
@@ -29,9 +30,12 @@ public final class ConfirmCommand extends Subcommand implements Callable<Integer
     @Mixin
     SecretOption secret = new SecretOption();
 
+    @Mixin
+    TrustOptions trust = new TrustOptions();
+
     @Override
     public Integer call() throws IOException {
-        AdminClient.AdminReply reply = AdminClient.of(server, TIMEOUT_MILLIS)
+        AdminClient.AdminReply reply = AdminClient.of(server, readFlags(trust::read), TIMEOUT_MILLIS)
                 .post("/release", Integer.toString(release), readFlags(secret::value));
         out().println(reply.requireSuccess());
         return 0;

@@ -31,7 +31,7 @@ record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
     static InfoAnswer fetch(ServerAddress address, ServerLogin login, int timeoutMillis) {
         try {
             InfoFields info = address.isHttp()
-                    ? askAdminPort(address, timeoutMillis)
+                    ? askAdminPort(address, login, timeoutMillis)
                     : askRedisPort(address, login, timeoutMillis);
             return info.has("limited_right")
                     ? denied(address, "the right " + info.text("limited_right") + " does not cover all groups")
@@ -57,8 +57,9 @@ record InfoAnswer(ServerAddress address, InfoFields info, String failure) {
         return failure.isEmpty();
     }
 
-    private static InfoFields askAdminPort(ServerAddress address, int timeoutMillis) throws IOException {
-        AdminClient.AdminReply reply = new AdminClient(address, timeoutMillis).get("/info");
+    private static InfoFields askAdminPort(ServerAddress address, ServerLogin login, int timeoutMillis)
+            throws IOException {
+        AdminClient.AdminReply reply = new AdminClient(address, login, timeoutMillis).get("/info");
         checkIo(reply.isSuccess(), reply.text());
         return InfoFields.parse(reply.text());
     }

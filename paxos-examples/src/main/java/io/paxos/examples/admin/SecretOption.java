@@ -23,7 +23,7 @@ public final class SecretOption {
             names = "--secret-file",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "The secret of an http:// server (default: the variable " + VARIABLE + ").")
+            description = "The secret of an admin port (default: the variable " + VARIABLE + ").")
     private @Nullable Path file;
 
     /**

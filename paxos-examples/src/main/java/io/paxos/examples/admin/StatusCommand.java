@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "5:All are ready, but restart none: a node has no vote, a membership change is incomplete, a listed"
                     + " node cannot reach a listed voter, or a group moves or lacks a voter."
         },
-        footer = {"", "Example:", "  paxos-kv status 10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001"})
+        footer = {"", "Example:", "  paxos-kv status http://10.0.0.1:8001,http://10.0.0.2:8001,http://10.0.0.3:8001"})
 public final class StatusCommand extends Subcommand implements Callable<Integer> {
     private static final int NODES_MAX = 100;
     private static final int TIMEOUT_MILLIS_MAX = 600_000;

@@ -23,7 +23,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "transfer",
         description = "Transfers the leadership to another voter.",
-        footer = {"", "Example:", "  paxos-kv transfer n2 --server http://10.0.0.1:8001,http://10.0.0.2:8001"})
+        footer = {
+            "",
+            "Example:",
+            "  paxos-kv transfer n2 --server https://10.0.0.1:8001,https://10.0.0.2:8001 --trust cluster.public"
+        })
 public final class TransferCommand extends Subcommand implements Callable<Integer> {
 
     private static final int TIMEOUT_MILLIS = 30_000;
@@ -57,7 +61,7 @@ public final class TransferCommand extends Subcommand implements Callable<Intege
             throws IOException {
         ServerAddress leader = findLeader(addresses, login);
         AdminClient.AdminReply reply = leader.isHttp()
-                ? new AdminClient(leader, TIMEOUT_MILLIS).post("/leader", body, secret)
+                ? new AdminClient(leader, login, TIMEOUT_MILLIS).post("/leader", body, secret)
                 : sendFailover(leader, body, login);
         return reply.requireSuccess();
     }

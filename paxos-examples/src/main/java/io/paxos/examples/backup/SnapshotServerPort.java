@@ -70,7 +70,7 @@ record SnapshotServerPort(ServerAddress server, String secret, ServerLogin login
     }
 
     private AdminClient admin() {
-        return new AdminClient(server, replyMillis());
+        return new AdminClient(server, login, replyMillis());
     }
 
     private String redis(String command) throws IOException {

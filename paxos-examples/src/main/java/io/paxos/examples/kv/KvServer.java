@@ -104,6 +104,7 @@ public final class KvServer implements AutoCloseable {
     private final KvBackend backend;
     private final KvStores stores;
     private final ClientSecurity security;
+    private final RedisSecurity redisSecurity;
     private final InfoPage page;
     private final CompletableFuture<String> endReason = new CompletableFuture<>();
     private @Nullable PaxosServer running;
@@ -117,6 +118,7 @@ public final class KvServer implements AutoCloseable {
         this.settings = settings;
         this.backend = backend;
         this.security = security;
+        this.redisSecurity = security.newRedisSecurity(settings.id());
         this.transport = transport;
         this.page = new InfoPage(settings, backend);
     }
@@ -183,7 +185,7 @@ public final class KvServer implements AutoCloseable {
         listener = KvListener.open(
                 address,
                 ClientLimit.ofThisProcess(groups == null ? 0 : groups.replicasPerHost()),
-                new KvConnection.Port(limits, table, backend.log(), routes, memory, refusals, security.gate));
+                new KvConnection.Port(limits, table, backend.log(), routes, memory, refusals, redisSecurity.gate));
     }
 
     /** A node that stops at once also ends the threads of the client port. Its own reason then matters more. */
@@ -215,7 +217,15 @@ public final class KvServer implements AutoCloseable {
             endpoint = newEndpoint;
             LOG.info("{}: PaxosClient connects to {}", settings.id(), newEndpoint.localAddress());
         }
-        security.start(gateway::register, Objects.requireNonNull(listener), endpoint);
+        KvListener redisPort = Objects.requireNonNull(listener);
+        NettyClientEndpoint clientPort = endpoint;
+        redisSecurity.start(gateway::register);
+        security.start(gateway::register, () -> {
+            redisPort.recheckLogins();
+            if (clientPort != null) {
+                clientPort.recheckLogins();
+            }
+        });
         gateway.register(stores.status());
         monitor(started);
     }
@@ -275,6 +285,7 @@ public final class KvServer implements AutoCloseable {
             listener = null;
         }
         security.close();
+        redisSecurity.close();
         if (admin != null) {
             admin.close();
             admin = null;

@@ -211,8 +211,18 @@ public final class ServerCommand implements Callable<Integer> {
                 log.allowsReads(),
                 time,
                 replica -> store.configureSnapshots(configure(replica)));
+        return start(settings, ownAddress);
+    }
+
+    private KvServer start(KvServer.Settings settings, Address ownAddress) throws IOException, OperatorException {
+        GroupOptions.Settings hostSettings = settings.groups();
+        List<String> names = Stream.of(ownAddress, advertise, hostSettings == null ? null : hostSettings.redisAddress())
+                .flatMap(Stream::ofNullable)
+                .map(Address::host)
+                .toList();
+        var ports = new ClientSecurityOptions.Ports(host, names, clientPort != 0, hostSettings != null);
         try {
-            return KvServer.start(settings, tls, security.load(id, host, tls, settings.groups() != null), admin);
+            return KvServer.start(settings, tls, security.load(ports, tls), admin);
         } catch (IllegalArgumentException refused) { // the library checks some combinations of settings
             throw new LastingFailure(String.valueOf(refused.getMessage()));
         }
@@ -247,7 +257,7 @@ public final class ServerCommand implements Callable<Integer> {
         groups.validate(name, singleLogOptions());
         deployment.validate(groups.isEnabled());
         tls.validate();
-        security.validate(host, tls);
+        security.validate(host);
         log.validate(clientPort != 0);
         time.validate(protocol);
         localReads.validate(id);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.OptionHost;
 import io.paxos.transport.netty.NettyTransport;
@@ -11,6 +13,7 @@ import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import io.paxos.transport.netty.internal.tls.CredentialFiles;
 import io.paxos.transport.netty.internal.tls.SecretSource;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +46,10 @@ public final class TlsOptions {
         boolean hasFile = certificate != null || key != null || ca != null;
         String missing =
                 certificate == null ? "--tls-certificate" : key == null ? "--tls-key" : ca == null ? "--tls-ca" : null;
+        checkFlag(
+                !hasFile || secretFile == null,
+                "--cluster-secret-file and --tls-certificate exclude each other; a node has the secret or own"
+                        + " certificates");
         if (hasFile && mode != TlsMode.OFF && missing != null) {
             throw new BadFlagException(
                     missing + ": missing; own certificates need --tls-certificate, --tls-key and --tls-ca");
@@ -67,7 +74,10 @@ public final class TlsOptions {
             }
             return source;
         } catch (IOException unusable) {
-            throw new LastingFailure((secretFile == null ? "" : "--cluster-secret-file: ") + unusable.getMessage());
+            boolean isAbsent = secretFile != null && Files.notExists(secretFile);
+            throw new LastingFailure((secretFile == null ? "" : "--cluster-secret-file: ")
+                    + unusable.getMessage()
+                    + (isAbsent ? "; copy it from another node. If none has it, " + SECRET_ADVICE : ""));
         }
     }
 

@@ -44,9 +44,9 @@ public final class LockClient implements AutoCloseable {
     }
 
     /**
-     * Creates a lock client with its own connection.
+     * Creates a lock client with its own connection, without TLS or a login. For those, use the constructor.
      *
-     * @param servers the client ports of the nodes, such as {@code 10.0.0.1:7301,10.0.0.2:7301}
+     * @param servers the client ports of the nodes, such as {@code 127.0.0.1:7301,127.0.0.1:7302}
      */
     public static LockClient connect(String servers, String owner) {
         return new LockClient(PaxosClient.builder().addresses(servers).connect(), owner);

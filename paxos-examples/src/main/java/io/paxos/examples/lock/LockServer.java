@@ -7,6 +7,7 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
+import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,19 +53,20 @@ public record LockServer(PaxosNode node, NettyClientEndpoint endpoint) implement
     /**
      * Starts the node and its client endpoint.
      *
-     * @param host the address for clients
+     * @param host an address for clients on loopback
      * @param clientPort the port for clients; 0 picks a free one
      * @throws IOException if the client port cannot be bound
      * @throws io.paxos.NodeStartException if the node cannot start
      */
     public static LockServer start(NodeBuilder settings, String host, int clientPort) throws IOException {
+        return start(settings, NettyClientEndpoint.on(host, clientPort));
+    }
+
+    /** Starts the node and an endpoint with your settings. Beyond loopback, the endpoint needs a guard. */
+    public static LockServer start(NodeBuilder settings, NettyClientEndpointBuilder endpoint) throws IOException {
         PaxosNode node = settings.start();
         try {
-            return new LockServer(
-                    node,
-                    NettyClientEndpoint.on(host, clientPort)
-                            .gateway(node.clients())
-                            .start());
+            return new LockServer(node, endpoint.gateway(node.clients()).start());
         } catch (IOException | RuntimeException e) {
             node.close();
             throw e;

@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
         },
         footer = {
             "",
-            "Example, after 'lock serve' on three nodes:",
-            "  TOKEN=$(paxos-kv lock acquire backup --servers 10.0.0.1:7301,10.0.0.2:7301 --lease-millis 60000)",
-            "  paxos-kv lock release backup $TOKEN --servers 10.0.0.1:7301,10.0.0.2:7301"
+            "Example, after 'lock serve' on this machine. Other machines need --trust and a login:",
+            "  TOKEN=$(paxos-kv lock acquire backup --servers 127.0.0.1:7301 --lease-millis 60000)",
+            "  paxos-kv lock release backup $TOKEN --servers 127.0.0.1:7301"
         })
 public final class LockCli extends Subcommand {}

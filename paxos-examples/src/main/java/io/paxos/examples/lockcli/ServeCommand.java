@@ -10,11 +10,15 @@ import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.FormerRejoinOption;
 import io.paxos.examples.cli.Subcommand;
+import io.paxos.examples.kv.ClientSecurity;
+import io.paxos.examples.kv.ClientSecurityOptions;
 import io.paxos.examples.kv.LastingFailure;
 import io.paxos.examples.kv.TlsOptions;
 import io.paxos.examples.lock.LockServer;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.admin.AdminServer;
+import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.internal.connect.Address;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,6 +64,9 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
     private TlsOptions tls = new TlsOptions();
 
     @Mixin
+    private ClientSecurityOptions security = new ClientSecurityOptions();
+
+    @Mixin
     AdminOptions admin = new AdminOptions();
 
     @Override
@@ -67,13 +74,18 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
         rejoin.refuse();
         admin.apply(List.of(port));
         tls.validate();
+        security.validate(host);
         Address own = readFlags(() -> ClusterOption.parse(cluster).addresses().get(NodeId.parse(id)));
         if (own != null) {
             tls.requireCredential(own);
         }
-        try (AdminServer adminServer =
+        try (ClientSecurity clients =
+                        security.load(new ClientSecurityOptions.Ports(host, List.of(), true, false), tls);
+                AdminServer adminServer =
                         admin.isEnabled() ? admin.open(builder -> builder.application("paxos-lock")) : null;
-                LockServer server = LockServer.start(nodeSettings(), host, port)) {
+                LockServer server =
+                        LockServer.start(nodeSettings(), clients.applyTo(NettyClientEndpoint.on(host, port)))) {
+            clients.start(SessionGateway.of(server.node().clients())::register, server.endpoint()::recheckLogins);
             if (adminServer != null) {
                 adminServer.attach(server.node());
                 server.node().registerMBean();

@@ -3,12 +3,15 @@ package io.paxos.examples.lockcli;
 
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.lock.LockClient;
+import io.paxos.examples.login.LoginOptions;
 import io.paxos.internal.base.PlainText;
+import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.internal.connect.AddressList;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The option {@code --servers} of the commands that use the lock service, as a picocli mixin. */
@@ -24,9 +27,12 @@ final class Servers {
     @Option(names = "--servers", required = true, paramLabel = "HOST:PORT", descriptionKey = "servers.servers")
     private List<String> servers = new ArrayList<>();
 
+    @Mixin
+    private LoginOptions login = new LoginOptions();
+
     /** Runs a task for the named lock with a new client. Returns its exit code, or 1 if a request has failed. */
     int withClient(String name, String owner, PrintWriter err, LockTask task) throws InterruptedException {
-        try (LockClient client = LockClient.connect(checkedList(), owner)) {
+        try (LockClient client = new LockClient(connect(), owner)) {
             return task.run(client);
         } catch (IllegalArgumentException invalid) {
             throw new BadFlagException(printable(String.valueOf(invalid.getMessage())));
@@ -37,10 +43,11 @@ final class Servers {
     }
 
     /** Checks the list before the client does, so that an error names the option. */
-    private String checkedList() {
+    private PaxosClient connect() {
         String list = String.join(",", servers);
+        LoginOptions.requireNoLogin("--servers", list);
         var unused = AddressList.parse("--servers", list);
-        return list;
+        return login.read().applyTo(PaxosClient.builder()).addresses(list).connect();
     }
 
     /** Replaces control characters, so that another client's name cannot control the terminal. */

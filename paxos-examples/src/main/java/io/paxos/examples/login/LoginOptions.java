@@ -5,16 +5,11 @@ import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.internal.base.PlainText;
 import io.paxos.internal.session.SessionUser;
-import io.paxos.transport.netty.internal.tls.CaTrust;
-import io.paxos.transport.netty.internal.tls.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.Map;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -38,8 +33,8 @@ public final class LoginOptions {
             description = "The user's password (default: the variable " + PASSWORD_VARIABLE + ").")
     private @Nullable Path passwordFile;
 
-    @Option(names = "--tls-ca", scope = ScopeType.INHERIT, paramLabel = "FILE", descriptionKey = "login.tls-ca")
-    private @Nullable Path ca;
+    @Mixin
+    private TrustOptions trust = new TrustOptions();
 
     /** Refuses addresses of the form {@code user:password@host}, before another message can repeat them. */
     public static void requireNoLogin(String field, String addresses) {
@@ -67,7 +62,9 @@ public final class LoginOptions {
             throw new IllegalArgumentException("--user needs a password; set --password-file or " + PASSWORD_VARIABLE);
         }
         return new ServerLogin(
-                name.isEmpty() ? SessionUser.DEFAULT_NAME : name, password, ca == null ? null : trusting(ca));
+                name.isEmpty() ? SessionUser.DEFAULT_NAME : name,
+                password,
+                trust.read().trust());
     }
 
     private String password(Map<String, String> environment) {
@@ -77,17 +74,6 @@ public final class LoginOptions {
                     : SecretText.readPassword(passwordFile);
         } catch (IOException unusable) {
             throw new IllegalArgumentException("--password-file: " + unusable.getMessage(), unusable);
-        }
-    }
-
-    private static SSLContext trusting(Path file) {
-        try {
-            TrustManager trust = CaTrust.newPkixTrust(PemFile.read(file).certificates());
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[0], new TrustManager[] {trust}, null);
-            return context;
-        } catch (IOException | GeneralSecurityException unusable) {
-            throw new IllegalArgumentException("--tls-ca: " + unusable.getMessage(), unusable);
         }
     }
 }

@@ -6,22 +6,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.internal.session.SessionUser;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
-import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** The login and the TLS with which a command reaches the Redis port or the client port of a server. Immutable. */
+/** The login and the TLS with which a command reaches the ports of a server. Immutable. */
 public final class ServerLogin {
 
     /** No login, and plain TCP. */
-    public static final ServerLogin NONE = new ServerLogin(SessionUser.DEFAULT_NAME, "", null);
+    public static final ServerLogin NONE = anonymous(null);
 
     private static final int LINE_BYTES_MAX = 200;
     private static final int REPLY_BYTES_MAX = 1 << 20;
@@ -31,26 +26,35 @@ public final class ServerLogin {
     public static final class NotAdmittedException extends IOException {
         private static final long serialVersionUID = 1;
 
-        NotAdmittedException(String message) {
+        public NotAdmittedException(String message) {
             super(message);
         }
     }
 
     private final String user;
     private final String password;
-    private final @Nullable SSLContext tls;
+    private final @Nullable ServerTrust tls;
 
     /** @param password empty to send no login */
-    ServerLogin(String user, String password, @Nullable SSLContext tls) {
+    ServerLogin(String user, String password, @Nullable ServerTrust tls) {
         this.user = user;
         this.password = password;
         this.tls = tls;
     }
 
+    static ServerLogin anonymous(@Nullable ServerTrust tls) {
+        return new ServerLogin(SessionUser.DEFAULT_NAME, "", tls);
+    }
+
+    /** Returns null if no option names a CA. */
+    public @Nullable ServerTrust trust() {
+        return tls;
+    }
+
     /** Configures a client of the client port. */
     public PaxosClientBuilder applyTo(PaxosClientBuilder builder) {
         if (tls != null) {
-            builder.tls(tls);
+            tls.applyTo(builder);
         }
         return password.isEmpty() ? builder : builder.login(user, password);
     }
@@ -76,7 +80,7 @@ public final class ServerLogin {
         try {
             plain.connect(server, timeoutMillis);
             plain.setSoTimeout(timeoutMillis);
-            Socket socket = tls == null ? plain : handshake(tls, plain, server);
+            Socket socket = tls == null ? plain : tls.handshake(plain, server);
             if (!password.isEmpty()) {
                 logIn(socket);
             }
@@ -86,21 +90,6 @@ public final class ServerLogin {
             plain.close();
             throw failed;
         }
-    }
-
-    private static Socket handshake(SSLContext context, Socket plain, InetSocketAddress server) throws IOException {
-        SSLSocket socket = (SSLSocket)
-                context.getSocketFactory().createSocket(plain, server.getHostString(), server.getPort(), true);
-        SSLParameters parameters = socket.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        socket.setSSLParameters(parameters);
-        try {
-            socket.startHandshake();
-        } catch (SSLException failed) {
-            throw new NotAdmittedException("the TLS handshake failed: " + FailureText.of(failed)
-                    + "; check --tls-ca, and --client-tls of the server");
-        }
-        return socket;
     }
 
     private void logIn(Socket socket) throws IOException {
@@ -141,7 +130,8 @@ public final class ServerLogin {
             throw new NotAdmittedException("the server needs a login; set --user and --password-file");
         }
         if (FixedErrors.matches(reply, FixedErrors.NEEDS_TLS)) {
-            throw new NotAdmittedException("the server requires TLS; set --tls-ca");
+            throw new NotAdmittedException(
+                    "the server requires TLS; set --trust, or --tls-ca for a certificate of its own");
         }
     }
 

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>To introduce users in a running cluster:
  * <ol>
  *   <li>Restart the servers one by one, with a file that also has the line {@code default admin none}. That line admits
- *     clients without a login.
+ *     clients without a login. Beyond loopback, it needs {@code --protected-mode no}.
  *   <li>Give each application its login. Its {@code ONCE} numbers begin again at 1.
  *   <li>Remove that line.
  * </ol>
@@ -88,7 +88,9 @@ public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus 
         }
         checkIo(!parsed.byName().isEmpty(), file + ": has no user; add one with 'paxos-kv user add'");
         if (needsLogins && parsed.allowsAnonymous()) {
-            throw new IOException(file + ": the user default has no password, which --protected-mode forbids");
+            throw new IOException(file + ": the user default has no password, which --protected-mode forbids"
+                    + " on an address that other machines can"
+                    + " reach; remove that line, or set --protected-mode no");
         }
         for (User user : parsed.byName().values()) {
             if (!hasGroups && user.right().isLimited()) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.paxos.examples.login.ServerLogin;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -30,7 +31,7 @@ class AdminClientTest {
             server.setDaemon(true);
             server.start();
             String url = "http://127.0.0.1:" + port.getLocalPort();
-            var client = new AdminClient(ServerAddress.parseList("url", url).get(0), 30_000);
+            var client = new AdminClient(ServerAddress.parseList("url", url).get(0), ServerLogin.NONE, 30_000);
 
             var failure = assertThrows(IOException.class, () -> client.get("/info"));
 

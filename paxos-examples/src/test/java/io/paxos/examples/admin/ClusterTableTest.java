@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterTableTest {
-    private static final ServerAddress ADDRESS = new ServerAddress(new Address("localhost", 7003), false);
+    private static final ServerAddress ADDRESS = new ServerAddress(new Address("localhost", 7003), "");
     private static final String DEFAULTS = "cluster:a role:follower leader:n1 ready:yes applied_slot:90"
             + " peer_n1:reachable peer_n2:reachable peer_n3:unreachable ";
 

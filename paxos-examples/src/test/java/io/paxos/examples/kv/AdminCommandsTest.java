@@ -121,7 +121,7 @@ class AdminCommandsTest {
         assertEquals(successor, cluster.leader());
         CommandRun.of("transfer", "--server", url(1).replaceAll("http://|/", ""))
                 .assertFailed(1, "as http://HOST:PORT");
-        CommandRun.of("status", "https://127.0.0.1:1").assertFailed(2, "has no TLS");
+        CommandRun.of("status", "https://127.0.0.1:1/status").assertFailed(2, "has no path");
     }
 
     @Test

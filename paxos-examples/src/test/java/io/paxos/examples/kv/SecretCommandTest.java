@@ -75,6 +75,8 @@ class SecretCommandTest {
                 .assertFailed(4, "--cluster-secret-file: " + file + ": no such file");
         Files.writeString(file, ClusterSecret.generate().substring(0, 300));
         start(command, "--cluster-secret-file=" + file).assertFailed(4, "the secret is incomplete or damaged");
+        start(command, "--cluster-secret-file=" + file, "--tls-certificate=" + file)
+                .assertFailed(2, "exclude each other");
         assertFalse(Files.exists(home.resolve("data")));
     }
 

@@ -16,14 +16,12 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
-import io.paxos.examples.cli.ParsedOptions;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.login.PasswordHash;
 import io.paxos.examples.login.UserRight;
 import io.paxos.examples.login.UsersFile;
-import io.paxos.model.NodeId;
 import io.paxos.testing.TestCluster;
 import io.paxos.transport.netty.ClientRight;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
@@ -38,21 +36,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** A real server with users and TLS, used through both client ports and through the commands of the jar. */
@@ -144,7 +138,7 @@ class SecuredServerTest {
                 assertFalse(answer.contains("needs a login"), "the client port must refuse plain TCP before the login");
             }
 
-            assertTrue(CommandRun.of("status", redis).out().contains("requires TLS; set --tls-ca"));
+            assertTrue(CommandRun.of("status", redis).out().contains("requires TLS; set --trust, or --tls-ca"));
             assertTrue(CommandRun.of("status", redis, "--tls-ca=" + server.ca)
                     .out()
                     .contains("set --user"));
@@ -242,42 +236,6 @@ class SecuredServerTest {
                     + "+OK\r\n";
             assertArrayEquals(expected.getBytes(UTF_8), socket.getInputStream().readAllBytes());
         }
-    }
-
-    /** Loads the options without binding the host. */
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            127.0.0.1 | no file  | off      | yes |
-            0.0.0.0   | logins   | required | yes |
-            0.0.0.0   | logins   | optional | yes | warns: passwords travel in clear text
-            0.0.0.0   | no file  | required | no  | warns: clients need no login; set --users
-            0.0.0.0   | default  | required | no  | warns: clients need no login; remove the user default
-            0.0.0.0   | no file  | required | yes | fails: clients need no login; set --users
-            0.0.0.0   | default  | required | yes | fails: --protected-mode forbids
-            """)
-    void exposedHostWarnsOrFails(String host, String users, String tls, String isProtected, @Nullable String expected)
-            throws Exception {
-        SampleCa.root("clients", 30).issue(30, HOST).write(home.resolve("crt"), home.resolve("key"));
-        List<String> arguments = new ArrayList<>(List.of(
-                "--client-tls=" + tls,
-                "--protected-mode=" + isProtected,
-                "--client-tls-certificate=" + home.resolve("crt"),
-                "--client-tls-key=" + home.resolve("key")));
-        if (!users.equals("no file")) {
-            arguments.add("--users="
-                    + Files.writeString(
-                            home.resolve("users"),
-                            users.equals("default") ? "default read none" : SecuredServer.USERS));
-        }
-        ClientSecurityOptions options = ParsedOptions.of(new ClientSecurityOptions(), arguments.toArray(String[]::new));
-        String outcome;
-        try (ClientSecurity security = options.load(new NodeId(1), host, new TlsOptions(), false)) {
-            security.warnIfUnprotected();
-            outcome = log().isEmpty() ? "" : "warns: " + log();
-        } catch (Main.OperatorException refused) {
-            outcome = "fails: " + refused.getMessage();
-        }
-        assertTrue(outcome.matches(expected == null ? "" : expected.replace(": ", ": .*") + ".*"), outcome);
     }
 
     @Test

@@ -30,6 +30,7 @@ final class Guest {
 
     /** The emulated processor is slow, so the timeouts are long. */
     private static final String SERVER = "--data /data/node --port " + CLIENT_PORT + " --member-commands any"
+            + " --cluster-secret-file /etc/cluster.secret --protected-mode no"
             + " --election-timeout 5s,8s --heartbeat 500ms --timeout-millis 40000";
 
     private final int number;

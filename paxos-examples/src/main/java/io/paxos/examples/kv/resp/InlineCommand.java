@@ -4,14 +4,18 @@ package io.paxos.examples.kv.resp;
 import static java.util.HexFormat.isHexDigit;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
  * Splits a typed line into words, as Redis does. Double quotes allow escapes, and single quotes allow only {@code \'}.
  */
 final class InlineCommand {
+
+    private static final byte[] HTTP_1 = "HTTP/1.".getBytes(StandardCharsets.US_ASCII);
 
     private final byte[] line;
     private int position;
@@ -32,6 +36,21 @@ final class InlineCommand {
             words.add(command.readWord());
         }
         return words;
+    }
+
+    /**
+     * Returns whether the line begins an HTTP request, which a web page can make a browser send. Otherwise {@code DEL
+     * /config HTTP/1.1} would delete a key.
+     */
+    static boolean isHttpRequest(byte[] line) {
+        int end = line.length;
+        while (end > 0 && isBlank(line[end - 1])) {
+            end--;
+        }
+        int start = end - HTTP_1.length - 1;
+        return start >= 0
+                && Arrays.equals(line, start, end - 1, HTTP_1, 0, HTTP_1.length)
+                && (line[end - 1] == '0' || line[end - 1] == '1');
     }
 
     private boolean skipBlanks() {

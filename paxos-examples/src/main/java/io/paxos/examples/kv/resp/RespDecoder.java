@@ -250,6 +250,9 @@ public final class RespDecoder extends ByteToMessageDecoder {
         in.readBytes(line);
         in.readerIndex(end + 1);
         searchedBytes = 0;
+        if (InlineCommand.isHttpRequest(line)) {
+            return failProtocol(out, "this is not an HTTP server");
+        }
         List<byte[]> words;
         try {
             words = InlineCommand.split(line);

@@ -76,11 +76,20 @@ class RespDecoderTest {
             *1\\r\\n$3\\r\\nPING\\r\\n         | expected CRLF after a bulk string
             SET "a\\r\\n                      | unbalanced quotes in request
             SET 'a\\r\\n                      | unbalanced quotes in request
+            DEL /config HTTP/1.1\\r\\n         | this is not an HTTP server
+            DEL /config HTTP/1.0 \\n           | this is not an HTTP server
             SET "a"b\\r\\n                    | unbalanced quotes in request
             """)
     void whatIsNotTheProtocolIsSaidOnceAndEndsIt(String input, String problem) {
         String bytes = input.replace("\\r", "\r").replace("\\n", "\n");
         assertEquals(List.of("broken ERR Protocol error: " + problem), decode(bytes + "\r\nPING\r\nPING\r\n"));
+    }
+
+    @Test
+    void theNameOfHttpIsAValueInQuotesOrInAnArray() {
+        assertEquals(List.of("call HTTP/1.1"), decode("\"HTTP/1.1\"\r\n"));
+        assertEquals(List.of("call HTTP/1.1"), decode("*1\r\n$8\r\nHTTP/1.1\r\n"));
+        assertEquals(List.of("call HTTP/1.2"), decode("HTTP/1.2\r\n"));
     }
 
     @Test
