@@ -46,6 +46,7 @@ spec:
             - {name: PAXOS_NODE, value: "n$(POD_INDEX)"}
             - name: PAXOS_PEERS
               value: "n1=shop-1.shop-members:7201,n2=shop-2.shop-members:7201,n3=shop-3.shop-members:7201"
+            - {name: PAXOS_SECRET_FILE, value: /secrets/cluster.secret}
             - {name: PAXOS_BIND, value: "0.0.0.0:7201"}
             # A new pod announces its address, so that its peers need not wait for DNS.
             - {name: PAXOS_ADVERTISE, value: "$(POD_IP):7201"}
@@ -83,9 +84,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
+            - {name: secrets, mountPath: /secrets, readOnly: true} # without subPath, so that a change arrives
       volumes:
         - name: tmp # for Tomcat and jcmd. At a size limit, the kubelet would evict despite the budget
           emptyDir: {}
+        - name: secrets
+          secret: {secretName: shop, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
@@ -122,8 +126,8 @@ spec:
   selector:
     matchLabels: {app: shop}
 ---
-# Without TLS, any process that reaches the member port can act as a member. This policy has an effect only if
-# the network plugin enforces it, and it trusts every pod of the namespace that has the label.
+# The cluster's secret protects the member port. This policy also keeps other pods away from it, if the network
+# plugin enforces it.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: shop}

@@ -47,6 +47,7 @@ spec:
             - {name: PAXOS_KV_AUTO_JOIN, value: "true"}
             - {name: PAXOS_KV_ID, value: "n$(POD_INDEX)"}
             - {name: PAXOS_KV_CLUSTER, value: "n1=kv-1.kv:7101,n2=kv-2.kv:7101,n3=kv-3.kv:7101"}
+            - {name: PAXOS_KV_CLUSTER_SECRET_FILE, value: /secrets/cluster.secret}
             - {name: PAXOS_KV_LISTEN, value: "0.0.0.0:7101"}
             # A new pod announces its address, so that its peers need not wait for DNS.
             - {name: PAXOS_KV_ADVERTISE, value: "$(POD_IP):7101"}
@@ -59,7 +60,6 @@ spec:
             - {name: PAXOS_KV_STORE, value: memory}
             - {name: PAXOS_KV_STORE_BYTES_MAX, value: "335544320"}
             - {name: PAXOS_KV_USERS, value: /secrets/users.txt}
-            - {name: PAXOS_KV_PROTECTED_MODE, value: "true"}
           ports:
             - {name: members, containerPort: 7101}
             - {name: redis, containerPort: 7001}
@@ -84,11 +84,11 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
-            - {name: users, mountPath: /secrets, readOnly: true}
+            - {name: secrets, mountPath: /secrets, readOnly: true} # without subPath, so that a change arrives
       volumes:
         - name: tmp # for the epoll library and jcmd. At a size limit, the kubelet would evict despite the budget
           emptyDir: {}
-        - name: users
+        - name: secrets
           secret: {secretName: paxos-kv-users, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata: {name: data}
@@ -126,8 +126,8 @@ spec:
   selector:
     matchLabels: {app: paxos-kv}
 ---
-# Without TLS, any process that reaches the member port can act as a member. This policy has an effect only if
-# the network plugin enforces it, and it trusts every pod of the namespace that has the label.
+# The cluster's secret protects the member port. This policy also keeps other pods away from it, if the network
+# plugin enforces it.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: kv}

@@ -76,6 +76,7 @@ final class KubernetesPlay {
         var play = new KubernetesPlay(home, jar, application);
         boolean hasStore = arguments[2].equals("disk");
         play.startCluster(hasStore);
+        play.checkPortsAreClosed();
         play.updatePods();
         play.loseVolume();
         if (arguments[3].equals("full")) {
@@ -109,7 +110,18 @@ final class KubernetesPlay {
         awaitService("the first start", 3);
     }
 
+    private void checkPortsAreClosed() {
+        String status = run(commandsOf("Reach the admin port", 0).replace("shop-1.shop-members", addressOf(1)));
+        assertTrue(status.matches("(?s).*\\nn1 .* required *\\n.*"), status);
+        String server = " --server https://" + addressOf(1) + ":8001 --trust cluster.public";
+        String refusal = run("paxos-kv confirm 1" + server + " 2>&1 || true");
+        assertTrue(refusal.contains("a change needs the secret"), refusal);
+    }
+
     private void updatePods() {
+        if (set.equals("shop")) {
+            run(commandsOf("Change a secret", 0));
+        }
         run("kubectl set env statefulset/shop CHANGED=true");
         roll(3, "a rolling update", 3);
     }

@@ -6,16 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.PlantedBug;
 import io.paxos.examples.kv.ClassArchive;
+import io.paxos.examples.kv.RespSocket;
 import io.paxos.examples.kv.Tools;
 import io.paxos.examples.kv.store.KvStateMachine;
+import io.paxos.transport.netty.internal.tls.CaTrust;
+import io.paxos.transport.netty.internal.tls.SecretSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.OptionalLong;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** The key-value server of {@code docs/kubernetes.yaml}. */
@@ -50,8 +58,7 @@ record KvApplication(Path jar, Path home) implements Application {
 
     @Override
     public OptionalLong increment(String address, String counter) {
-        var config = DefaultJedisClientConfig.builder().serverDefaultProtocol().timeoutMillis(5_000);
-        try (Jedis client = new Jedis(address, 7001, config.build())) {
+        try (Jedis client = new Jedis(address, 7001, withTls())) {
             client.auth(
                     "admin", Files.readString(home.resolve("admin.password")).strip());
             return OptionalLong.of(client.incr(counter));
@@ -62,8 +69,28 @@ record KvApplication(Path jar, Path home) implements Application {
         }
     }
 
+    @SuppressWarnings("deprecation") // SslOptions accepts a trust store only as a file
+    private JedisClientConfig withTls() throws IOException {
+        try {
+            var cas = SecretSource.ofFile(home.resolve("cluster.secret")).read().cas();
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {CaTrust.newPkixTrust(cas)}, null);
+            return DefaultJedisClientConfig.builder()
+                    .serverDefaultProtocol()
+                    .timeoutMillis(5_000)
+                    .ssl(true)
+                    .sslSocketFactory(context.getSocketFactory())
+                    .build();
+        } catch (GeneralSecurityException unusable) {
+            throw new IOException(unusable);
+        }
+    }
+
     @Override
     public void check(RunningPod pod) throws IOException {
+        try (var withoutLogin = new RespSocket(InetAddress.getByName(pod.sandbox.address()), 7001)) {
+            assertTrue(withoutLogin.ask("FLUSHALL").startsWith("-NOAUTH"));
+        }
         Path process = Path.of("/proc/" + pod.jvm().orElseThrow().pid());
         assertTrue(
                 Files.readString(process.resolve("maps")).contains(ClassArchive.FILE), "the class archive is unused");

@@ -2,6 +2,7 @@
 package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.ParseResult;
 
 /** Compares the manifest, the systemd unit and the Dockerfile under {@code docs} with the server. */
@@ -32,7 +35,20 @@ class DeploymentFilesTest {
         assertEquals(manifest.port("redis"), options.matchedOptionValue("--port", 0));
         assertEquals(manifest.port("admin"), options.matchedOptionValue("--admin-port", 0));
         assertEquals(manifest.mountPath("data") + "/node", textOf(options, "--data"));
-        assertEquals(manifest.mountPath("users") + "/users.txt", textOf(options, "--users"));
+        assertEquals(manifest.mountPath("secrets") + "/users.txt", textOf(options, "--users"));
+        assertEquals(manifest.mountPath("secrets") + "/cluster.secret", textOf(options, "--cluster-secret-file"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kubernetes.yaml", "kubernetes-spring.yaml", "Dockerfile", "paxos-kv.service"})
+    void noFileOpensAPort(String file) throws IOException {
+        String text = Files.readString(Path.of("../docs", file));
+
+        assertFalse(
+                Pattern.compile("(?i)protected.mode|(member|client).tls|tls.?(mode|optional)|open.?to.?all")
+                        .matcher(text)
+                        .find(),
+                text);
     }
 
     @Test
@@ -100,7 +116,9 @@ class DeploymentFilesTest {
                 .findFirst()
                 .orElseThrow();
 
-        assertEquals("/var/lib/paxos-kv/data", textOf(parse(environment, List.of(start.split(" ", -1))), "--data"));
+        ParseResult options = parse(environment, List.of(start.split(" ", -1)));
+        assertEquals("/var/lib/paxos-kv/data", textOf(options, "--data"));
+        assertEquals("/etc/paxos-kv/cluster.secret", textOf(options, "--cluster-secret-file"));
         assertTrue(unit.lines().toList().contains("RestartPreventExitStatus=2 " + LastingFailure.EXIT_CODE));
     }
 
