@@ -1,23 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.spring;
 
-import static io.paxos.internal.base.Checks.checkIo;
-
-import io.paxos.internal.base.PlainText;
 import io.paxos.transport.netty.CredentialSource;
 import io.paxos.transport.netty.internal.connect.FailureText;
+import io.paxos.transport.netty.internal.tls.TlsOptions;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.KeyStoreException;
-import java.security.PrivateKey;
-import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.Objects;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
@@ -29,18 +16,21 @@ import org.springframework.boot.ssl.SslBundles;
  * The credentials in one of Spring's SSL bundles. Each reload asks for the bundle again, so a bundle with
  * {@code reload-on-update} renews the certificate without a restart.
  *
- * @param needsCas whether the port checks the certificate of the other end
+ * @param isForMembers whether the port checks the certificate of the other end, and uses only TLS 1.3
  */
-record BundleSource(SslBundles bundles, String name, boolean needsCas) implements CredentialSource {
+record BundleSource(SslBundles bundles, String name, boolean isForMembers)
+        implements CredentialSource, TlsOptions.Source {
     /** @throws IllegalArgumentException if the application has no such bundle */
-    static BundleSource of(BeanFactory beans, String name, boolean needsCas) {
+    static BundleSource of(BeanFactory beans, String name, boolean isForMembers) {
         SslBundles bundles = beans.getBeanProvider(SslBundles.class).getIfAvailable(DefaultSslBundleRegistry::new);
-        var source = new BundleSource(bundles, PlainText.trim(name), needsCas);
+        var source = new BundleSource(bundles, name, isForMembers);
         var unused = source.bundle();
+        // Without a handler, Spring warns at each update that the bundle's user cannot reload it.
+        bundles.addBundleUpdateHandler(name, updated -> {});
         return source;
     }
 
-    SslBundle bundle() {
+    private SslBundle bundle() {
         try {
             return bundles.getBundle(name);
         } catch (NoSuchSslBundleException missing) {
@@ -48,50 +38,26 @@ record BundleSource(SslBundles bundles, String name, boolean needsCas) implement
         }
     }
 
+    BundleContent content() throws IOException {
+        try {
+            return new BundleContent(toString(), bundle());
+        } catch (IllegalArgumentException missing) {
+            throw new IOException(missing.getMessage(), missing);
+        }
+    }
+
     @Override
     public Content read() throws IOException {
-        try {
-            SslBundle bundle = bundle();
-            KeyStore keys = bundle.getStores().getKeyStore();
-            String alias =
-                    keys == null ? null : aliasOfKey(keys, bundle.getKey().getAlias());
-            if (keys == null || alias == null) {
-                throw new IOException(this + " has no private key; set its keystore");
-            }
-            String password = Objects.requireNonNullElse(
-                    bundle.getKey().getPassword(),
-                    Objects.requireNonNullElse(bundle.getStores().getKeyStorePassword(), ""));
-            List<X509Certificate> chain = Stream.of(keys.getCertificateChain(alias))
-                    .map(X509Certificate.class::cast)
-                    .toList();
-            List<X509Certificate> cas = needsCas ? casIn(bundle.getStores().getTrustStore()) : List.of();
-            checkIo(!needsCas || !cas.isEmpty(), this + " has no CA; set its truststore");
-            return new Content(chain, (PrivateKey) keys.getKey(alias, password.toCharArray()), cas);
-        } catch (GeneralSecurityException | IllegalStateException | IllegalArgumentException unusable) {
-            throw new IOException(this + " cannot be used: " + FailureText.of(unusable), unusable);
-        }
+        return content().ofPort(isForMembers);
     }
 
-    private static @Nullable String aliasOfKey(KeyStore keys, @Nullable String wanted) throws KeyStoreException {
-        for (String alias : wanted == null ? Collections.list(keys.aliases()) : List.of(wanted)) {
-            if (keys.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
-                return alias;
-            }
+    @Override
+    public TlsOptions options() throws IOException {
+        TlsOptions options = content().options();
+        if (isForMembers) {
+            options.requireTls13();
         }
-        return null;
-    }
-
-    private static List<X509Certificate> casIn(@Nullable KeyStore store) throws KeyStoreException {
-        if (store == null) {
-            return List.of();
-        }
-        List<X509Certificate> cas = new ArrayList<>();
-        for (String alias : new TreeSet<>(Collections.list(store.aliases()))) {
-            if (store.isCertificateEntry(alias) && store.getCertificate(alias) instanceof X509Certificate ca) {
-                cas.add(ca);
-            }
-        }
-        return cas;
+        return options;
     }
 
     @Override
@@ -106,7 +72,7 @@ record BundleSource(SslBundles bundles, String name, boolean needsCas) implement
 
     @Override
     public @Nullable String casName() {
-        return needsCas ? "its truststore" : null;
+        return isForMembers ? "its truststore" : null;
     }
 
     @Override

@@ -27,6 +27,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @Import({
     ClientMonitoringBeans.Boot4Health.class,
     ClientMonitoringBeans.Boot3Health.class,
+    SecretMask.class,
     ClientMonitoringBeans.Meters.class,
     ClientMonitoringBeans.Spans.class
 })
@@ -53,10 +54,10 @@ final class ClientAutoConfiguration {
         properties.find("remote.cluster", String.class, client::cluster);
         properties.find(
                 "remote.timeout", Duration.class, timeout -> client.timeout(Timeouts.require("timeout", timeout)));
-        properties.find(
-                "remote.tls-bundle",
-                String.class,
-                name -> client.tls(BundleSource.of(beans, name, true).bundle().createSslContext()));
+        properties.requireAtMostOne("remote.trust", "remote.trust-file", "remote.tls-bundle");
+        properties.find("remote.trust", String.class, client::trust);
+        properties.find("remote.trust-file", String.class, file -> client.trustFile(PropertyPaths.parse(file)));
+        properties.find("remote.tls-bundle", String.class, name -> client.tls(BundleTrust.follow(beans, name)));
         if (properties.isSet("remote.user") || properties.isSet("remote.password")) {
             String password = properties.require("remote.password", String.class, identity());
             properties.require("remote.user", String.class, user -> client.login(user, password));

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.spring;
 
 import static io.paxos.internal.base.Checks.checkArgument;
+import static java.util.function.Function.identity;
 
 import io.paxos.internal.base.PlainText;
 import io.paxos.model.ClusterId;
@@ -11,6 +12,9 @@ import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.AddressList;
+import io.paxos.transport.netty.internal.tls.ClusterSecret;
+import io.paxos.transport.netty.internal.tls.SecretSource;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +26,7 @@ import org.springframework.beans.factory.BeanFactory;
 /**
  * The identity, the directory and the addresses of this member.
  *
- * @param transport a builder with the addresses and the TLS files
+ * @param transport a builder with the addresses, and the secret or the TLS files
  */
 record MemberSetup(
         ClusterId cluster, NodeId node, List<NodeId> voters, Path directory, NettyTransportBuilder transport) {
@@ -32,12 +36,19 @@ record MemberSetup(
     /** Returns the setup of a lone member that no other process can find. */
     static MemberSetup temporary(Path directory) {
         NodeId only = new NodeId(1);
-        return new MemberSetup(
-                new ClusterId("temporary"),
-                only,
-                List.of(only),
-                directory,
-                NettyTransport.builder().bind("127.0.0.1", 0));
+        NettyTransportBuilder transport = NettyTransport.builder().bind("127.0.0.1", 0);
+        if (System.getenv(SecretSource.VARIABLE) != null || System.getenv(SecretSource.FILE_VARIABLE) != null) {
+            transport.secret(newSecret()); // the builder would otherwise read the secret of a real cluster
+        }
+        return new MemberSetup(new ClusterId("temporary"), only, List.of(only), directory, transport);
+    }
+
+    private static String newSecret() {
+        try {
+            return ClusterSecret.generate();
+        } catch (IOException failed) {
+            throw new PropertyException("paxos.temporary: " + failed.getMessage(), failed);
+        }
     }
 
     static MemberSetup read(PaxosProperties properties, BeanFactory beans) {
@@ -45,12 +56,12 @@ record MemberSetup(
         NettyTransportBuilder transport = NettyTransport.builder();
         Map<NodeId, Address> peers = properties.peers(list -> addPeers(list, transport));
         NodeId node = properties
-                .find("node", String.class, name -> idOf(PlainText.trim(name), peers))
+                .find("node", String.class, name -> idOf(name, peers))
                 .orElseThrow(
                         () -> new PropertyException("paxos.node: missing; a test needs @TemporaryNode instead", null));
         List<NodeId> voters =
                 properties.findList("voters", MemberSetup::parseIds).orElse(List.copyOf(peers.keySet()));
-        Path directory = properties.require("directory", String.class, PropertyPaths::parseDirectory);
+        Path directory = properties.requireDirectory();
         properties
                 .find("bind", String.class, Address::parseArgument)
                 .ifPresent(at -> transport.bind(at.host(), at.port()));
@@ -58,6 +69,7 @@ record MemberSetup(
             Address announced = Address.parseArgument(text);
             return transport.advertise(announced.host(), announced.port());
         });
+        addSecret(properties, transport);
         addTls(properties, beans, transport);
         return new MemberSetup(cluster, node, voters, directory, transport);
     }
@@ -89,6 +101,24 @@ record MemberSetup(
                 .toList();
         checkArgument(found.size() == 1, "'" + name + "' is no id such as n1, nor the host of one of paxos.peers");
         return found.get(0);
+    }
+
+    /** Leaves the two variables to the builder, which ignores them on a node with own certificates. */
+    private static void addSecret(PaxosProperties properties, NettyTransportBuilder transport) {
+        properties.requireAtMostOne("secret", "secret-file");
+        properties
+                .find("secret", String.class, identity())
+                .filter(secret -> !isValueOf(SecretSource.VARIABLE, secret))
+                .ifPresent(transport::secret);
+        properties
+                .findPath("secret-file")
+                .filter(file -> !isValueOf(SecretSource.FILE_VARIABLE, file.toString()))
+                .ifPresent(transport::secretFile);
+    }
+
+    private static boolean isValueOf(String variable, String value) {
+        String given = System.getenv(variable);
+        return given != null && PlainText.trim(given).equals(value);
     }
 
     private static void addTls(PaxosProperties properties, BeanFactory beans, NettyTransportBuilder transport) {

@@ -29,6 +29,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
     MonitoringBeans.class,
     Boot4Health.class,
     Boot3Health.class,
+    SecretMask.class,
     Meters.class,
     Spans.class
 })

@@ -5,6 +5,7 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import static java.util.function.Function.identity;
 import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
 
+import io.paxos.internal.base.PlainText;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.connect.ServiceLinks;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -30,7 +32,8 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Reads the {@code paxos.*} properties. An empty value counts as not set. Each failure is a {@link PropertyException}.
+ * Reads the {@code paxos.*} properties. It ignores white space around a value, such as the line end of a file. An empty
+ * value counts as not set. Each failure is a {@link PropertyException}.
  */
 final class PaxosProperties {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]+}");
@@ -38,6 +41,7 @@ final class PaxosProperties {
     private final Environment environment;
     private final List<PropertySource<?>> sources;
     private final Binder binder;
+    private final Binder verbatim;
 
     PaxosProperties(Environment environment) {
         this.environment = environment;
@@ -45,9 +49,14 @@ final class PaxosProperties {
                 .getPropertySources().stream()
                         .<PropertySource<?>>map(PaxosProperties::withoutServiceLinks)
                         .toList();
-        this.binder = new Binder(
-                ConfigurationPropertySources.from(asMutable(sources)),
-                new PropertySourcesPlaceholdersResolver(environment));
+        var named = ConfigurationPropertySources.from(asMutable(sources));
+        var placeholders = new PropertySourcesPlaceholdersResolver(environment);
+        this.verbatim = new Binder(named, placeholders);
+        this.binder = new Binder(named, value -> trimmed(placeholders.resolvePlaceholders(value)));
+    }
+
+    private static Object trimmed(Object value) {
+        return value instanceof CharSequence text ? PlainText.trim(text.toString()) : value;
     }
 
     private static MutablePropertySources asMutable(List<PropertySource<?>> sources) {
@@ -92,8 +101,7 @@ final class PaxosProperties {
         return naming(name, type, () -> {
             String text = requireResolved(
                     name, binder.bind("paxos." + name, String.class).orElse(""));
-            checkArgument(
-                    type != Duration.class || !text.strip().matches("\\d+"), "it needs a unit, such as 500ms or 5s");
+            checkArgument(type != Duration.class || !text.matches("\\d+"), "it needs a unit, such as 500ms or 5s");
             return text.isBlank()
                     ? Optional.empty()
                     : Optional.of(use.apply(binder.bind("paxos." + name, type).get()));
@@ -115,7 +123,8 @@ final class PaxosProperties {
         try {
             return step.get();
         } catch (BindException | IllegalArgumentException wrong) {
-            String problem = String.valueOf(getMostSpecificCause(wrong).getMessage());
+            Throwable reason = wrong instanceof BindException ? getMostSpecificCause(wrong) : wrong;
+            String problem = String.valueOf(reason.getMessage());
             problem +=
                     type.isEnum() && wrong instanceof BindException ? "; use " + List.of(type.getEnumConstants()) : "";
             throw new PropertyException("paxos." + name + ": " + PropertyWording.withoutSubject(problem), wrong);
@@ -124,6 +133,26 @@ final class PaxosProperties {
 
     <T, R> R require(String name, Class<T> type, Function<T, R> use) {
         return find(name, type, use).orElseThrow(() -> missing(name));
+    }
+
+    /** Keeps the white space. A path without it could name another, empty directory, so the node refuses such a path. */
+    Path requireDirectory() {
+        return require(
+                "directory",
+                String.class,
+                trimmed -> PropertyPaths.parseDirectory(
+                        verbatim.bind("paxos.directory", String.class).get()));
+    }
+
+    /** Refuses properties that replace each other. */
+    void requireAtMostOne(String... names) {
+        List<String> set = Stream.of(names)
+                .filter(this::isSet)
+                .map(name -> "paxos." + name)
+                .toList();
+        if (set.size() > 1) {
+            throw new PropertyException(String.join(", ", set) + ": they replace each other; set only one", null);
+        }
     }
 
     private static PropertyException missing(String name) {

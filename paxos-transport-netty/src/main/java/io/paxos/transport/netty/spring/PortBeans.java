@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.spring;
 
+import static java.util.function.Function.identity;
+
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
-import io.paxos.internal.base.PlainText;
+import io.paxos.internal.base.InvalidSettingException;
+import io.paxos.transport.netty.ClientGuard;
+import io.paxos.transport.netty.GroupGuard;
 import io.paxos.transport.netty.admin.AdminServer;
 import io.paxos.transport.netty.admin.AdminServerBuilder;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.NettyClientEndpointBuilder;
+import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -46,12 +51,13 @@ final class PortBeans {
     @Lazy(false)
     @ConditionalOnMissingBean
     @Nullable
-    AdminServer paxosAdminServer() {
+    AdminServer paxosAdminServer(BeanFactory beans) {
         AdminServerBuilder admin = addressOf("admin", AdminServer::on);
         if (admin == null) {
             return null;
         }
         properties.find("admin-secret", String.class, admin::secret);
+        properties.find("admin-tls-bundle", String.class, name -> admin.tlsFrom(BundleSource.of(beans, name, false)));
         admin.readiness(lifecycle::readinessObstacles);
         customizers.forEach(each -> each.admin(admin));
         try {
@@ -73,11 +79,21 @@ final class PortBeans {
         }
         properties.find(
                 "client-tls-bundle", String.class, name -> endpoint.tlsFrom(BundleSource.of(beans, name, false)));
+        endpoint.tlsOptional(properties.isOn("client-tls-optional")).openToAll(properties.isOn("client-open-to-all"));
+        addGuards(endpoint, beans);
         customizers.forEach(each -> each.endpoint(endpoint));
         var port = new ClientPort(endpoint);
         lifecycle.afterStart(port::open);
         lifecycle.beforeClose(port::close);
         return port;
+    }
+
+    /** Among several beans of one type, a {@link PaxosCustomizer} must choose. */
+    private static void addGuards(NettyClientEndpointBuilder endpoint, BeanFactory beans) {
+        beans.getBeanProvider(ClientGuard.class).ifUnique(guard -> {
+            endpoint.guard(guard);
+            beans.getBeanProvider(GroupGuard.class).ifUnique(ofGroups -> endpoint.guard(guard, ofGroups));
+        });
     }
 
     /** Creates the endpoint's bean only for an application that asks for it, because that starts the node. */
@@ -96,8 +112,7 @@ final class PortBeans {
 
     /** A temporary member takes a free port on loopback. */
     private <B> @Nullable B addressOf(String kind, BiFunction<String, Integer, B> builder) {
-        String host =
-                properties.find(kind + "-host", String.class, PlainText::trim).orElse(LOOPBACK);
+        String host = properties.find(kind + "-host", String.class, identity()).orElse(LOOPBACK);
         return properties
                 .findNumber(
                         kind + "-port",
@@ -121,7 +136,22 @@ final class PortBeans {
                         : builder.gateway(((PaxosNode) server).clients()).start();
             } catch (IOException failed) {
                 throw new PropertyException("paxos.client-host or paxos.client-port: " + failed.getMessage(), failed);
+            } catch (InvalidSettingException open) {
+                throw new PropertyException(describeOpenPort(open.settings()), open);
             }
+        }
+
+        private static String describeOpenPort(List<String> missing) {
+            String text = "paxos.client-host: other machines can reach the client port, so it needs TLS and logins.";
+            if (missing.contains("secret")) {
+                text += " Create a secret with `" + ClusterSecret.COMMAND
+                        + "`, and set paxos.secret-file on every node. Or set paxos.client-tls-bundle.";
+            }
+            if (missing.contains("guard")) {
+                text += " Declare one bean of the type ClientGuard, which checks the logins.";
+            }
+            return text + " If the network protects the port, set paxos.client-"
+                    + (missing.contains("guard") ? "open-to-all" : "tls-optional") + "=true instead";
         }
 
         private void close() {

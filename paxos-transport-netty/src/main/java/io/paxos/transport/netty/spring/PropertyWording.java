@@ -28,6 +28,8 @@ final class PropertyWording {
             Map.entry("formatIfEmpty", "paxos.format"),
             Map.entry("join", "paxos.join"),
             Map.entry("tls", "paxos.tls-bundle, paxos.tls-certificate, paxos.tls-key, paxos.tls-ca"),
+            Map.entry("secret", "paxos.secret, paxos.secret-file"),
+            Map.entry("secretFile", "paxos.secret-file"),
             Map.entry("tlsMode", "paxos.tls-mode"),
             Map.entry("submitTimeout", "paxos.submit-timeout"),
             Map.entry("electionTimeout", "paxos.election-timeout"),
@@ -41,7 +43,7 @@ final class PropertyWording {
 
     /** The names that are no English words, and so can be replaced wherever they appear. */
     private static final Pattern NAME = Pattern.compile(
-            "\\b(tlsMode|submitTimeout|electionTimeout|onFailedCommand|automaticReleaseMax)\\b(\\(min, max\\))?");
+            "\\b(secretFile|tlsMode|submitTimeout|electionTimeout|onFailedCommand|automaticReleaseMax)\\b(\\(min, max\\))?");
 
     private static final Pattern SUBJECT = Pattern.compile("^([a-zA-Z]+)(?: host| port| n\\d+)*: ");
 
@@ -60,6 +62,9 @@ final class PropertyWording {
                 .replaceAll(name -> PROPERTY_BY_SETTING.get(name.group(1)))
                 .replace("call paxos.", "set paxos.")
                 .replaceFirst("^heartbeat: ", "paxos.heartbeat: ")
+                .replaceFirst("^secret: ", "paxos.secret: ")
+                .replace("set secret or tls", "set paxos.secret or paxos.tls-bundle")
+                .replace("remove secret or tls", "remove one")
                 .replace("set bind", "set paxos.bind")
                 .replace("set tls", "set paxos.tls-bundle")
                 .replace("call heartbeat(interval) with", "set paxos.heartbeat to");

@@ -14,7 +14,7 @@ import org.springframework.context.annotation.Import;
  * Gives a Spring test one node in a temporary directory. It works next to {@code @SpringBootTest}, and next to a slice
  * such as {@code @WebMvcTest}. It has the effect of {@code paxos.temporary=true}:
  * <ul>
- *   <li>The node ignores the properties for its members, its directory and TLS between members.
+ *   <li>The node ignores the properties for its members, its directory, the secret and TLS between members.
  *   <li>Each of its ports is a free one on loopback, so several contexts run side by side.
  *   <li>A failure of the node does not end the JVM.
  *   <li>Tables run each function twice, which reveals its side effects.

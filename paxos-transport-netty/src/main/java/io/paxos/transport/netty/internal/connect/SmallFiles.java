@@ -7,13 +7,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** Reads files that an operator supplies, such as certificates and passwords. */
 public final class SmallFiles {
+    /** A cluster's secret or its public part, in place of a file's name. */
+    private static final Pattern SECRET = Pattern.compile("paxos-(secret|public)-[\\w-]{100}");
+
     private SmallFiles() {}
 
-    /** Returns the whole content. The message of a failure begins with the file's name. */
+    /** Returns the whole content. The message of a failure begins with the file's name, unless that is a secret. */
     public static byte[] read(Path file, int bytesMax) throws IOException {
+        checkIo(!SECRET.matcher(file.toString()).find(), "expected the name of a file, but got its content");
         checkIo(!Files.notExists(file), file + ": no such file");
         checkIo(Files.isReadable(file), file + ": permission denied");
         checkIo(!Files.isDirectory(file), file + ": is a directory");

@@ -6,6 +6,7 @@ import io.paxos.internal.transport.RestartHazard;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.EventLoops;
+import io.paxos.transport.netty.internal.tls.AdjustedContext;
 import io.paxos.transport.netty.internal.tls.CertificateReloader;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
 import io.paxos.transport.netty.internal.wire.TlsFactory;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,8 +80,10 @@ public final class EndpointTls implements TlsFactory, EndpointStatus {
 
     @Override
     public SSLEngine newEngine(String host, int port) {
-        return TlsFactory.withFixedProtocols(
-                TlsFactory.forServer(reloader.current().context(), false).newEngine(host, port));
+        SSLContext context = reloader.current().context();
+        SSLEngine engine = TlsFactory.forServer(context, false).newEngine(host, port);
+        // The operator's options have already chosen among the fixed protocols.
+        return context instanceof AdjustedContext ? engine : TlsFactory.withFixedProtocols(engine);
     }
 
     @Override

@@ -50,7 +50,11 @@ public record TlsCredentials(
             List<X509Certificate> chain = CertificateChains.build(own, certificates, clock.instant());
             CaTrust trust = new CaTrust(cas, clock);
             X509Certificate firstToExpire = CertificateChains.firstToExpire(chain, cas);
-            return new TlsCredentials(source, chain, cas, firstToExpire, trust, newContext(key, chain, trust));
+            SSLContext context = newContext(key, chain, trust);
+            if (source instanceof TlsOptions.Source limited) {
+                context = limited.options().restrict(context);
+            }
+            return new TlsCredentials(source, chain, cas, firstToExpire, trust, context);
         } catch (GeneralSecurityException | RuntimeException unusable) { // a damaged key can fail in the arithmetic
             throw new IOException(fileNames + " cannot be used: " + FailureText.of(unusable), unusable);
         }
