@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.InvalidSettingException;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -177,6 +179,38 @@ class ClosedEndpointTest {
     }
 
     @Test
+    void hostUsesItsSecretAndOpensAllGroupsOnlyByChoice() throws Exception {
+        PaxosHost<Counter> host = PaxosHost.builder(group -> new Counter())
+                .cluster("closed")
+                .node(new NodeId(1))
+                .hosts(List.of(new NodeId(1)))
+                .groups(1)
+                .replicas(1)
+                .directory(home.resolve("n1"))
+                .formatIfEmpty(true)
+                .transport(NettyTransport.builder()
+                        .bind(LOOPBACK, 0)
+                        .secret(secret)
+                        .build())
+                .start();
+        opened.add(host);
+        host.awaitReady(LONG);
+        NettyClientEndpointBuilder builder =
+                NettyClientEndpoint.on(ANY, 0).gateways(host.clients()).helloTimeout(LONG);
+        assertEquals(List.of("guard"), missingIn(builder));
+        builder.guard(this::check, (login, group) -> check(login));
+        try (NettyClientEndpoint closed = builder.start();
+                PaxosClient client = secured(closed).connect()) {
+            assertRefused(plain(closed), "this port needs TLS");
+            assertEquals(1, client.log(1).submit(ONE).get()[0]);
+        }
+        try (PaxosClient client = plain(start(builder.openToAll(true))).connect()) {
+            assertEquals(2, client.log(1).submit(ONE).get()[0]);
+        }
+        eventually("the open port", () -> host.health().toString().contains("the client port serves every caller"));
+    }
+
+    @Test
     void nodeOfAnotherSecretGetsNoPassword() throws Exception {
         startNodeWithSecret();
         NettyClientEndpoint endpoint = start(on(ANY).guard(this::check).openToAll(true));
@@ -273,11 +307,51 @@ class ClosedEndpointTest {
     }
 
     @Test
+    void secretInPlaceOfAFileIsNotShown() {
+        assertEquals(
+                "trustFile: expected the name of a file, but got its content",
+                assertThrows(IllegalArgumentException.class, () -> PaxosClient.builder()
+                                .trustFile(Path.of(secret)))
+                        .getMessage());
+    }
+
+    @Test
     void guardWithOptionalTlsStillDemandsALogin() throws Exception {
         startNode(transport -> transport);
         NettyClientEndpoint endpoint = start(on(ANY).guard(this::check).tlsOptional(true));
         assertRefused(plain(endpoint), "this node needs a login");
         assertEquals(1, write(plain(endpoint).login("billing", PASSWORD)));
+        awaitOpenPort("the client port accepts plain TCP");
+        endpoint.close();
+        awaitNoOpenPort();
+    }
+
+    @Test
+    void guardThatAdmitsEveryCallerShowsInTheHealth() throws Exception {
+        startNodeWithSecret();
+        AtomicBoolean admitsAll = new AtomicBoolean(true);
+        NettyClientEndpoint endpoint =
+                start(on(ANY).guard(login -> admitsAll.get() ? Optional.of(ClientRight.WRITE) : check(login)));
+        assertEquals(1, write(plain(endpoint).trust(publicPartOf(secret))));
+        awaitOpenPort("the guard of the client port admits clients without a login");
+        admitsAll.set(false);
+        endpoint.recheckLogins();
+        awaitNoOpenPort();
+    }
+
+    @Test
+    void loopbackPortIsNeverAnOpenPort() throws Exception {
+        startNodeWithSecret();
+        assertEquals(1, write(plain(start(on(LOOPBACK).openToAll(true)))));
+        awaitNoOpenPort();
+    }
+
+    private void awaitOpenPort(String text) {
+        eventually(text, () -> node.health().toString().contains(text));
+    }
+
+    private void awaitNoOpenPort() {
+        eventually("a closed port", () -> !node.health().toString().contains("client port"));
     }
 
     @Test
@@ -288,5 +362,6 @@ class ClosedEndpointTest {
         assertEquals(List.of(), checkedUsers);
         assertEquals(2, write(secured(endpoint)));
         assertRefused(secured(endpoint).login("billing", "wrong"), "wrong password");
+        awaitOpenPort("the client port serves every caller");
     }
 }
