@@ -54,7 +54,7 @@ class GroupsPageTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            groups/embedding     | PaxosHost<Orders> host, byte[] command, byte[] query
+            groups/embedding     | PaxosHost<Orders> host, byte[] command, byte[] query, Accounts accounts
             groups/across-groups | PaxosHost<Orders> host, Entry entry
             groups/commit-time   | PaxosHost<?> host, ReplicatedLog log, Instant time, byte[] query
             groups/hosts         | PaxosHost<Orders> host
