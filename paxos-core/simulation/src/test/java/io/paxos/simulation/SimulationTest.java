@@ -403,9 +403,7 @@ class SimulationTest {
         assertTrue(error.getMessage().startsWith(expected), error::getMessage);
         assertTrue(
                 error.getMessage()
-                        .contains(
-                                "to decide it: fewer operations per key (SimulationOptions.withLoad), more keys (in the"
-                                        + " workload), or a higher bound (SimulationOptions.withCheckStepsMax)"),
+                        .contains("to decide it: spread the workload over more keys, and name them in Model.key"),
                 error::getMessage);
     }
 
