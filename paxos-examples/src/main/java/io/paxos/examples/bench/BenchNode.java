@@ -15,6 +15,7 @@ import io.paxos.examples.cli.DaemonThread;
 import io.paxos.examples.cli.ProtocolOptions;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -84,8 +84,8 @@ final class BenchNode implements Callable<Integer> {
     @Option(names = "--in-flight-bytes", required = true)
     private int inFlightBytes;
 
-    @Option(names = "--tls", arity = "3")
-    private @Nullable List<Path> tls;
+    @Option(names = "--cluster-secret-file")
+    private @Nullable Path secretFile;
 
     @Option(names = "--tuning")
     private Tuning tuning = Tuning.TUNED;
@@ -123,10 +123,8 @@ final class BenchNode implements Callable<Integer> {
     private NettyTransport transport(NodeId self, ClusterOption members) {
         checkArgument(members.addresses().containsKey(self), "id: " + self + " is not in " + members);
         var builder = NettyTransport.builder().peers(members.toString());
-        if (tls != null) {
-            builder.tls(tls.get(0), tls.get(1), tls.get(2));
-        }
-        return builder.build();
+        // The explicit mode ignores a secret in the environment, which would falsify the plain measurement.
+        return (secretFile == null ? builder.tlsMode(TlsMode.OFF) : builder.secretFile(secretFile)).build();
     }
 
     private PaxosNode start(NodeId self, ClusterOption members, NettyTransport transport) {

@@ -4,11 +4,8 @@ package io.paxos.examples.bench;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.examples.cli.ThisProgram;
-import io.paxos.model.ClusterId;
-import io.paxos.model.NodeId;
-import io.paxos.transport.netty.TlsFiles;
 import io.paxos.transport.netty.client.PaxosClient;
-import io.paxos.transport.netty.internal.tls.DevelopmentCa;
+import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +49,10 @@ final class Cluster implements AutoCloseable {
         String members = IntStream.range(0, options.nodes())
                 .mapToObj(i -> "n" + (i + 1) + "=127.0.0.1:" + ports[i])
                 .collect(Collectors.joining(","));
-        DevelopmentCa ca = settings.memberTls ? DevelopmentCa.create() : null;
+        Path secret = settings.memberTls ? Files.createTempFile(home, "cluster", ".secret") : null;
+        if (secret != null) {
+            Files.writeString(secret, ClusterSecret.generate());
+        }
         for (int i = 0; i < options.nodes(); i++) {
             String id = "n" + (i + 1);
             List<String> command = ThisProgram.command(options.jvmOptions());
@@ -63,10 +63,8 @@ final class Cluster implements AutoCloseable {
             command.addAll(List.of("--in-flight-bytes", "" + settings.plan.inFlightBytesMax()));
             command.addAll(List.of("--tuning", settings.tuning.name()));
             command.addAll(options.protocol().arguments());
-            if (ca != null) {
-                TlsFiles files = ca.issue(home.resolve("tls"), new ClusterId(BenchNode.CLUSTER), new NodeId(i + 1));
-                command.addAll(
-                        List.of("--tls", "" + files.certificate(), "" + files.privateKey(), "" + files.trustedCas()));
+            if (secret != null) {
+                command.addAll(List.of("--cluster-secret-file", secret.toString()));
             }
             nodes.add(new NodeProcess(id, command, home.resolve(id + ".log")));
         }
