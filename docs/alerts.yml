@@ -159,7 +159,7 @@ groups:
         # This rule also covers the problems that have no rule of their own, such as a split that waits for a host.
         # Its second part is for nodes before version 0.6.0, which report no codes.
         expr: >-
-          paxos_health_problems{code!~"confirmation_due|bytes_differ"} > 0
+          paxos_health_problems{code!~"confirmation_due|bytes_differ|open_port"} > 0
           or (paxos_health_reasons > 0 unless ignoring (code) paxos_health_problems)
         for: 30m
         labels: {severity: warning}

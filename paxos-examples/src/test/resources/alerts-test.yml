@@ -230,6 +230,7 @@ tests:
       - {series: 'paxos_health_reasons', values: 2+0x1500}
       - {series: 'paxos_health_problems{code="confirmation_due"}', values: 1+0x1500}
       - {series: 'paxos_health_problems{code="bytes_differ"}', values: 1+0x1500}
+      - {series: 'paxos_health_problems{code="open_port"}', values: 1+0x1500}
       - {series: 'paxos_health_problems{code="disk"}', values: 0+0x1500}
     promql_expr_test:
       - expr: count(ALERTS{severity!="info",alertstate="firing"}) or vector(0)

@@ -2,15 +2,9 @@
 package io.paxos.transport.netty;
 
 /**
- * Determines whether connections between members use TLS. See {@code docs/one-log/security.md}. For TLS, a runtime that
- * {@code jlink} has built from Java 17 needs the module {@code jdk.crypto.ec}.
- *
- * <p>To move a running cluster to TLS:
- * <ol>
- *   <li>Give every node its files and {@link #OPTIONAL}, and restart the nodes one by one.
- *   <li>Check that {@code paxos-kv status ADDRESSES} shows {@code yes} in the column {@code tls} for every node.
- *   <li>Set {@link #REQUIRED}, and restart the nodes again. Until then, they still accept plain TCP.
- * </ol>
+ * Determines whether connections between members use TLS. A node needs no mode, unless you open its port on purpose or
+ * change the kind of its credentials. See {@code docs/one-log/security.md}. For TLS, a runtime that {@code jlink} has
+ * built from Java 17 needs the module {@code jdk.crypto.ec}.
  */
 public enum TlsMode {
     /** Uses plain TCP only. Any process that reaches the port can act as a member. */
