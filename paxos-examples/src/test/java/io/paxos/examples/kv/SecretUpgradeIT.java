@@ -26,6 +26,7 @@ class SecretUpgradeIT {
 
     private final String secret = ClusterSecret.generate();
     private final String otherSecret = ClusterSecret.generate();
+    private final List<String> released = ReleasedServer.program();
 
     @TempDir
     private Path home;
@@ -117,9 +118,10 @@ class SecretUpgradeIT {
         start(0, secret);
         cluster.awaitReady(0);
         Path real = Files.move(home.resolve("n3"), home.resolve("real"));
-        cluster.start(LAST, ReleasedServer.program(), List.of(listen(LAST), "--auto-join"));
+        cluster.start(LAST, released, List.of(listen(LAST), "--auto-join"));
 
-        KvCluster.await("the refusal", () -> cluster.logText(0).contains("it uses plain TCP, but this node requires TLS"));
+        KvCluster.await(
+                "the refusal", () -> cluster.logText(0).contains("it uses plain TCP, but this node requires TLS"));
         clients.awaitProgress();
         assertFalse(cluster.info(LAST, "ready").equals("yes"));
 
@@ -150,7 +152,7 @@ class SecretUpgradeIT {
     }
 
     private void startReleased(int node) {
-        cluster.start(node, ReleasedServer.program(), List.of(listen(node)));
+        cluster.start(node, released, List.of(listen(node)));
     }
 
     private String listen(int node) {
@@ -166,7 +168,8 @@ class SecretUpgradeIT {
     }
 
     private void awaitReason(String part) {
-        KvCluster.await("reason '" + part + "'", () -> cluster.info(0, "reasons").contains(part));
+        KvCluster.await(
+                "reason '" + part + "'", () -> cluster.info(0, "reasons").contains(part));
     }
 
     private long marks() {
