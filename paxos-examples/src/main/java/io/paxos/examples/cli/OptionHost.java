@@ -3,6 +3,7 @@ package io.paxos.examples.cli;
 
 import io.netty.util.NetUtil;
 import io.paxos.transport.netty.internal.connect.FailureText;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.stream.Stream;
@@ -17,6 +18,15 @@ public final class OptionHost {
         if (!host.matches("[\\w.-]+") && !(NetUtil.isValidIpV6Address(host) && host.matches("[\\w:.%\\[\\]-]+"))) {
             throw new BadFlagException(option + ": '" + FailureText.printable(host)
                     + "' is not a host name or an IP address; write it without a port, quotes or a comment");
+        }
+    }
+
+    /** Precedes a refusal, because a name that cannot be resolved yet may still mean loopback. */
+    public static void requireKnown(String option, String host) throws IOException {
+        try {
+            var unused = InetAddress.getAllByName(host);
+        } catch (UnknownHostException unknown) {
+            throw new IOException(option + ": the host " + host + " is unknown", unknown);
         }
     }
 

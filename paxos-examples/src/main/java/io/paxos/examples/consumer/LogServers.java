@@ -8,6 +8,7 @@ import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.kv.LogFamily;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.login.LoginOptions;
+import io.paxos.examples.login.ServerLogin;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
@@ -79,11 +80,10 @@ final class LogServers {
 
     /** The library's messages name Java methods, which an operator cannot call. */
     private static String withOptionNames(Exception failure) {
-        return String.valueOf(failure.getMessage())
+        return ServerLogin.withOptionNames(String.valueOf(failure.getMessage()))
                 .replace("call logReads(true)", "start it with --log-reads, or call logReads(true)")
                 .replace("start a new reader with reader()", "start again, and copy into a new file")
                 .replace("call forKey or group", "choose one with --group")
-                .replace("this node needs a login", "this node needs a login; set --user and --password-file")
                 .replace("logRetainedBytesMax", "--log-retained-bytes-max")
                 .replace("logRetainedBytes", "--log-retained-bytes");
     }

@@ -11,12 +11,14 @@ import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.TlsFiles;
 import io.paxos.transport.netty.internal.report.InfoParser;
+import io.paxos.transport.netty.internal.tls.SecretSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -75,6 +77,7 @@ final class DemoNode {
                 List.of("--parent", Long.toString(ProcessHandle.current().pid())));
         ProcessBuilder builder = new ProcessBuilder(childCommand);
         builder.environment().keySet().removeIf(name -> name.startsWith(OptionVariables.PREFIX));
+        builder.environment().keySet().removeAll(Set.of(SecretSource.VARIABLE, SecretSource.FILE_VARIABLE));
         Process child = builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .redirectInput(ProcessBuilder.Redirect.DISCARD.file()) // the null device

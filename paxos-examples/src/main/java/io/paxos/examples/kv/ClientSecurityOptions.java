@@ -73,12 +73,14 @@ public final class ClientSecurityOptions {
     /**
      * Reads the files. Starts no thread.
      *
+     * @throws IOException if the host is unknown
      * @throws LastingFailure if a file is unusable, or protected mode forbids the start
      */
-    public ClientSecurity load(Ports ports, TlsOptions memberTls) throws LastingFailure {
+    public ClientSecurity load(Ports ports, TlsOptions memberTls) throws IOException, LastingFailure {
         boolean isExposed = OptionHost.isReachableByOthers(ports.host());
         boolean isProtected = isExposed && OptionSwitch.parse(protectedMode).orElseThrow();
         if (isProtected && users == null) {
+            OptionHost.requireKnown("--host", ports.host());
             throw new LastingFailure("--host: other machines can reach " + ports.host() + ", so clients need a login;"
                     + " create a user with `" + USER_COMMAND + "`, and set --users users.txt on each node. To serve"
                     + " every caller, set --protected-mode no");

@@ -297,7 +297,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     /** Returns this node's member address. */
-    private Address checkMembers(ClusterOption members) throws OperatorException {
+    private Address checkMembers(ClusterOption members) throws IOException, OperatorException {
         boolean isFirstStart = deployment.checkDirectory(data, groups.isEnabled());
         join |= groups.founding().mustJoin(members, isFirstStart);
         boolean mustBeListed = !join && isFirstStart;

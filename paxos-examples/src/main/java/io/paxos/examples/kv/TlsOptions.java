@@ -85,7 +85,7 @@ public final class TlsOptions {
      * Refuses a member port that lacks its credential. The transport has the same rule, but it names Java methods, and
      * a store may have written to the directory by then.
      */
-    public void requireCredential(Address bound) throws LastingFailure {
+    public void requireCredential(Address bound) throws IOException, LastingFailure {
         if (loadSecret() != null || certificate != null || mode == TlsMode.OFF) {
             return;
         }
@@ -94,6 +94,7 @@ public final class TlsOptions {
                     "--member-tls " + mode.name().toLowerCase(Locale.ROOT) + " needs a secret; " + SECRET_ADVICE);
         }
         if (OptionHost.isReachableByOthers(bound.host())) {
+            OptionHost.requireKnown("the member port", bound.host());
             throw new LastingFailure("other machines can reach the member port " + bound + ", so it needs a secret; "
                     + SECRET_ADVICE + ". To leave the port open, as in a service mesh, set --member-tls off");
         }

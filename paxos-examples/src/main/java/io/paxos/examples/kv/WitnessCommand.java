@@ -124,7 +124,7 @@ final class WitnessCommand implements Callable<Integer> {
         }
     }
 
-    private ClusterOption validate() throws OperatorException {
+    private ClusterOption validate() throws IOException, OperatorException {
         rejoin.refuse();
         ClusterOption members = readFlags(() -> cluster.withLearners(learners));
         Address listed = cluster.addresses().get(id);

@@ -4,6 +4,7 @@ package io.paxos.examples.lockcli;
 import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.lock.LockClient;
 import io.paxos.examples.login.LoginOptions;
+import io.paxos.examples.login.ServerLogin;
 import io.paxos.internal.base.PlainText;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.internal.connect.AddressList;
@@ -37,7 +38,8 @@ final class Servers {
         } catch (IllegalArgumentException invalid) {
             throw new BadFlagException(printable(String.valueOf(invalid.getMessage())));
         } catch (LockClient.LockException failed) {
-            err.println(printable("lock " + name + ": " + failed.getMessage()));
+            err.println(printable(
+                    "lock " + name + ": " + ServerLogin.withOptionNames(String.valueOf(failed.getMessage()))));
             return CommandLine.ExitCode.SOFTWARE;
         }
     }

@@ -135,6 +135,11 @@ public final class ServerLogin {
         }
     }
 
+    /** Adds the options for a login to a client's message, because the library cannot name them. */
+    public static String withOptionNames(String message) {
+        return message.replace("this node needs a login", "this node needs a login; set --user and --password-file");
+    }
+
     private static String bulk(String word) {
         return "$" + word.getBytes(UTF_8).length + "\r\n" + word + "\r\n";
     }

@@ -112,7 +112,7 @@ final class KubernetesPlay {
 
     private void checkPortsAreClosed() {
         String status = run(commandsOf("Reach the admin port", 0).replace("shop-1.shop-members", addressOf(1)));
-        assertTrue(status.matches("(?s).*\\nn1 .* required *\\n.*"), status);
+        assertTrue(status.matches("(?s).*\\nn1 .* yes *\\n.*"), status);
         String server = " --server https://" + addressOf(1) + ":8001 --trust cluster.public";
         String refusal = run("paxos-kv confirm 1" + server + " 2>&1 || true");
         assertTrue(refusal.contains("a change needs the secret"), refusal);

@@ -185,11 +185,34 @@ class ReachableServerTest {
         }
     }
 
+    @Test
+    void theLockServiceNeedsTlsAndALogin() throws Exception {
+        Thread server = new Thread(
+                () -> run("lock serve " + node + CLOSED + " --admin-port=" + admin.substring(HOST.length() + 1)),
+                "lock-serve");
+        server.start();
+        try {
+            awaitReady();
+            String acquire = "lock acquire door --servers=" + redis;
+            assertContains("--trust", run(acquire + LOGIN).err());
+            assertContains(
+                    "set --user and --password-file", run(acquire + TRUST).err());
+            run(acquire + LOGIN + TRUST).assertSucceeded();
+        } finally {
+            server.interrupt();
+            server.join();
+        }
+    }
+
+    private void awaitReady() throws InterruptedException {
+        SecuredServer.await(
+                "the server is ready", () -> run("status http://" + admin).exitCode() == 0);
+    }
+
     private KvServer start(String options) throws Exception {
         KvServer server = ParsedOptions.of(new ServerCommand(), words(node + serverPorts + options))
                 .start();
-        SecuredServer.await(
-                "the server is ready", () -> run("status http://" + admin).exitCode() == 0);
+        awaitReady();
         return server;
     }
 
