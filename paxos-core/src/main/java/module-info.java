@@ -53,6 +53,8 @@ module io.paxos {
     exports io.paxos.internal.base.jvm to
             io.paxos.simulation,
             io.paxos.transport.netty;
+    exports io.paxos.internal.base.log to
+            io.paxos.transport.netty;
     exports io.paxos.internal.facade to
             io.paxos.transport.netty;
     exports io.paxos.internal.facade.host to

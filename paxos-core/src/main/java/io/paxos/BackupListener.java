@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
-import org.slf4j.LoggerFactory;
+import io.paxos.internal.base.log.Loggers;
 
 /** Observes an operation of {@link Backup}, on the calling thread. An exception aborts the operation. */
 public interface BackupListener {
@@ -19,6 +19,6 @@ public interface BackupListener {
 
     /** Reports a finding that does not stop the operation, such as skipped damage. The default logs it. */
     default void warning(String text) {
-        LoggerFactory.getLogger("io.paxos.Backup").warn("backup or restore: {}", text);
+        Loggers.of("io.paxos.Backup").warn("backup or restore: {}", text);
     }
 }

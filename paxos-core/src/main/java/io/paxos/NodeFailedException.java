@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The node has stopped permanently, because its disk failed, its state machine threw, or a safety check failed. It
  * sends no further messages until it is restarted.
+ *
+ * <p>If the application's code has thrown, the message names only the exception's class, and there is no cause. Only
+ * the caller of the failed command gets both. The log and {@link NodeEnd#cause()} always have the exception.
  */
 public final class NodeFailedException extends PaxosException {
 

@@ -144,7 +144,7 @@ class NodeApiTest {
         assertThrows(NodeFailedException.class, () -> node.submitAndWait(bytes("a"), TIMEOUT));
         NodeEnd end = node.awaitEnd();
         assertTrue(end.failed());
-        assertTrue(end.reason().contains("overflow"), end.reason());
+        assertTrue(end.reason().contains("is not applied: java.lang.ArithmeticException. "), end.reason());
         assertEquals(Optional.of(bug), end.cause());
         assertTrue(node.needsOperator());
     }

@@ -169,7 +169,9 @@ class StateOnDiskTest {
             add(leader, 15);
 
             NodeEnd end = broken.awaitEnd();
-            assertTrue(end.failed() && end.reason().contains("input/output error in " + method), end.toString());
+            assertTrue(end.failed() && end.reason().contains("IOException"), end.toString());
+            assertFalse(end.reason().contains("input/output error"), end.toString());
+            assertTrue(end.cause().orElseThrow().getMessage().contains("input/output error in " + method));
             assertFalse(broken.needsOperator(), "a restart can help after a storage error");
             assertEquals("close", store.calls.get(store.calls.size() - 1));
             assertEquals(16, add(leader, 1));

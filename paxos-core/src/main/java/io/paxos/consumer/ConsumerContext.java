@@ -2,6 +2,7 @@
 package io.paxos.consumer;
 
 import io.paxos.internal.base.jvm.Futures;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.node.callback.ConsumerThreads;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -9,11 +10,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The parts that all groups of a consumer share. Runs on the loop, and passes each result back to it. */
 final class ConsumerContext {
-    private static final Logger LOG = LoggerFactory.getLogger(LogConsumer.class);
+    private static final Logger LOG = Loggers.of(LogConsumer.class);
 
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 2_000;

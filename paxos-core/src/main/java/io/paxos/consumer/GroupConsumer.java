@@ -5,6 +5,7 @@ import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
 import io.paxos.OtherLogException;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -19,7 +20,6 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Consumes one log. Exactly one step is in progress at a time. Runs on the loop, unless a method states otherwise.
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * helps, and the stored position is still the same.
  */
 final class GroupConsumer {
-    private static final Logger LOG = LoggerFactory.getLogger(LogConsumer.class);
+    private static final Logger LOG = Loggers.of(LogConsumer.class);
 
     /**
      * The wait of a read at the end of the log. A waiting read leaves a group asleep. Slots without entries advance the

@@ -3,6 +3,7 @@ package io.paxos.consumer;
 
 import io.paxos.LogReader;
 import io.paxos.ReplicatedGroups;
+import io.paxos.internal.base.log.Loggers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,6 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one {@link GroupConsumer} for each selected group. Runs on the loop, unless a method states otherwise.
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * the list is deleted. While no list arrives, the known groups continue.
  */
 final class GroupPoller {
-    private static final Logger LOG = LoggerFactory.getLogger(LogConsumer.class);
+    private static final Logger LOG = Loggers.of(LogConsumer.class);
 
     /** Each request wakes group 0. A new group has no hold until the next one. */
     private static final long POLL_MILLIS = 2_000;

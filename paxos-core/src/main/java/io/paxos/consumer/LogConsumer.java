@@ -6,6 +6,7 @@ import io.paxos.LogTrimmedException;
 import io.paxos.OtherLogException;
 import io.paxos.ReplicatedGroups;
 import io.paxos.ReplicatedLog;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.node.NodeLogReader;
 import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.callback.CallbackDispatcher;
@@ -25,7 +26,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes each entry of one log, or of all groups, to a {@link PageStore} exactly once. The order holds per log.
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * different stores, they would move each other's hold, and the slower one could stop at a gap.
  */
 public final class LogConsumer implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(LogConsumer.class);
+    private static final Logger LOG = Loggers.of(LogConsumer.class);
     private static final int STORE_CALLS_MAX = 8;
     private static final long CLOSE_SECONDS_MAX = 10;
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.model;
 
+import io.paxos.internal.base.PlainText;
+
 /**
  * The operator's name for a cluster. Nodes communicate only if their cluster names are equal.
  *
@@ -15,8 +17,8 @@ public record ClusterId(String name) {
         boolean allowed =
                 !name.isEmpty() && name.length() <= LENGTH_MAX && name.chars().allMatch(ClusterId::isAllowed);
         if (!allowed) {
-            throw new IllegalArgumentException(
-                    "cluster id: '" + name + "' must have 1.." + LENGTH_MAX + " characters, each of A-Z a-z 0-9 . _ -");
+            throw new IllegalArgumentException("cluster id: '" + PlainText.oneLine(name) + "' must have 1.."
+                    + LENGTH_MAX + " characters, each of A-Z a-z 0-9 . _ -");
         }
     }
 

@@ -5,6 +5,7 @@ import io.paxos.KeyedDiskStateMachine;
 import io.paxos.KeyedStateMachine;
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.EventOverflow;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import io.paxos.typed.Codecs;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@link SqliteStateMachine} whose group can be split. Declare the <em>key column</em> of each table, and implement
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 public abstract class KeyedSqliteStateMachine<C, R, Q, A> extends SqliteStateMachine<C, R, Q, A>
         implements KeyedDiskStateMachine {
 
-    private static final Logger LOG = LoggerFactory.getLogger(KeyedSqliteStateMachine.class);
+    private static final Logger LOG = Loggers.of(KeyedSqliteStateMachine.class);
 
     private final Codecs<C, R, Q, A> codecs;
     private final KeyColumns keyColumns;

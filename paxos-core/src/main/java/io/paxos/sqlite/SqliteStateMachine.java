@@ -7,6 +7,7 @@ import static io.paxos.internal.base.Checks.checkState;
 import io.paxos.DiskStateMachine;
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.PlainText;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.store.RunningCommand;
 import io.paxos.model.Entry;
 import io.paxos.typed.Codec;
@@ -25,7 +26,6 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A state machine whose state consists of tables in SQLite. Pass the schema, and implement {@link #transact} and
@@ -74,7 +74,7 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class SqliteStateMachine<C, R, Q, A> extends TypedStateMachine<C, R, Q, A> implements DiskStateMachine {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SqliteStateMachine.class);
+    private static final Logger LOG = Loggers.of(SqliteStateMachine.class);
     private static final int LOGGED_CHARS_MAX = 300;
     private static final long RESULT_BYTES_MAX = 64 << 20;
     private static final int CHECKED_MAX = 256;

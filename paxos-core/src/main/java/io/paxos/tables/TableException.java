@@ -2,6 +2,7 @@
 package io.paxos.tables;
 
 import io.paxos.PaxosException;
+import io.paxos.internal.base.PlainText;
 
 /** A call of {@link Tables} has failed for a reason that only tables have. It had no effect. */
 public final class TableException extends PaxosException {
@@ -22,12 +23,12 @@ public final class TableException extends PaxosException {
     private final Reason reason;
 
     TableException(Reason reason, String message) {
-        super(message);
+        super(PlainText.oneLine(message));
         this.reason = reason;
     }
 
     TableException(Reason reason, String message, Throwable cause) {
-        super(message, cause);
+        super(PlainText.oneLine(message), cause);
         this.reason = reason;
     }
 

@@ -13,6 +13,7 @@ import io.paxos.ResultGoneException;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.Watch;
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.tables.runtime.ReadCaptures;
 import io.paxos.internal.tables.runtime.TableRuntime;
 import io.paxos.internal.tables.state.StateCapture;
@@ -209,7 +210,9 @@ public final class Tables {
     public Watch watch(Table<?, ?> table, Consumer<Rows> listener) {
         Objects.requireNonNull(listener, "listener");
         FunctionScope.requireOutside();
-        return runtime().watches().start(runtime().node(), table.prefix, table.name(), () -> show(listener));
+        return runtime()
+                .watches()
+                .start(runtime().node(), table.prefix, PlainText.oneLine(table.name()), () -> show(listener));
     }
 
     private void show(Consumer<Rows> listener) {

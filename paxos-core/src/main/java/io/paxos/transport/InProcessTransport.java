@@ -3,6 +3,7 @@ package io.paxos.transport;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.MemberAddress;
@@ -21,7 +22,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The transport of one node in an {@link InProcessNetwork}. It can be started once.
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class InProcessTransport implements Transport, TransportExtensions {
 
-    private static final Logger LOG = LoggerFactory.getLogger(InProcessTransport.class);
+    private static final Logger LOG = Loggers.of(InProcessTransport.class);
 
     private static final long CLOSE_MILLIS_MAX = 1_000;
 

@@ -2,11 +2,11 @@
 package io.paxos.typed;
 
 import io.paxos.internal.base.LossyValueException;
+import io.paxos.internal.base.log.Loggers;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds a step of a {@link ValueMachine} that modifies its input, or returns a state that no snapshot can hold.
@@ -19,7 +19,7 @@ final class StepCheck<S> {
     static final String MODIFIES_INPUT =
             "the step of a ValueMachine has modified the state that it got; change a copy, and return that";
 
-    private static final Logger LOG = LoggerFactory.getLogger(ValueMachine.class);
+    private static final Logger LOG = Loggers.of(ValueMachine.class);
 
     /** The sum of the encoded states that a node checks, once for commands and once for trials. */
     private static final long NODE_BYTES_MAX = 1 << 20;

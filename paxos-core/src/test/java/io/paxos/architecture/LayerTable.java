@@ -59,6 +59,9 @@ final class LayerTable {
             "group.exchange group.sender host.placement host.relay host.courier simulation.synod",
             "tables.state tables.batch");
 
+    /** Each row that may log uses this one. */
+    private static final String LOG = "base.log";
+
     private static final Map<String, Set<String>> MAY_USE = new LinkedHashMap<>();
 
     static {
@@ -66,6 +69,7 @@ final class LayerTable {
         row("base", "model message");
         row("base.jvm", "base");
         row("base.health");
+        row(LOG, "base");
         row("message", "base model");
         row("transport", "base model message");
         row("session", "base model");
@@ -140,6 +144,12 @@ final class LayerTable {
         row("sqlite", API, "base base.jvm model storage typed store");
         row("store.rocksdb", "base base.jvm model storage store node.callback");
         row("rocksdb", API, "base model storage typed store store.rocksdb");
+
+        MAY_USE.forEach((name, mayUse) -> {
+            if (!PURE.contains(name)) {
+                mayUse.add(LOG);
+            }
+        });
     }
 
     private static void row(String name, String... mayUse) {

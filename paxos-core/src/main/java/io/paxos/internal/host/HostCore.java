@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host;
 
+import io.paxos.internal.base.UserFailures;
 import io.paxos.internal.base.admission.ReleaseMemory;
 import io.paxos.internal.host.agent.AbandonedHoldWarnings;
 import io.paxos.internal.host.agent.CapacitySource;
@@ -348,7 +349,7 @@ public final class HostCore<N extends HostedNode> {
     public void onFailure(Throwable thrown) {
         platform.releaseReserve();
         String reason = thrown instanceof IOException io ? IoFailures.describe(io) : thrown.toString();
-        fail(reason, thrown instanceof JournalException, thrown);
+        fail(UserFailures.openTextOf(thrown).orElse(reason), thrown instanceof JournalException, thrown);
     }
 
     private void fail(String reason, boolean needsOperator, @Nullable Throwable cause) {
@@ -471,6 +472,11 @@ public final class HostCore<N extends HostedNode> {
             if (text != null) {
                 platform.logger().error("{}", text);
             }
+        }
+
+        @Override
+        public void onApplicationFailure(int group, Throwable failure) {
+            platform.logger().error("{}: the application's code has failed in group {}", self, group, failure);
         }
 
         @Override

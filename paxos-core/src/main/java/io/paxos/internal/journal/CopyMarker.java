@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.journal;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.storage.Storage;
 import io.paxos.internal.storage.StorageFile;
 import io.paxos.model.MemberId;
 import java.io.IOException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An empty file that prevents starts on a copied or restored directory.
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CopyMarker {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CopyMarker.class);
+    private static final Logger LOG = Loggers.of(CopyMarker.class);
 
     private static final String FILE = "stopped-as-copy";
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.journal;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.journal.RecoveryCase.DirectoryState;
 import io.paxos.internal.journal.RecoveryCase.Place;
 import io.paxos.internal.journal.RecoveryCase.Proof;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads and verifies the log at startup, except for its {@link DeferredSegments}. Each finding becomes a {@link
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Recovery {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+    private static final Logger LOG = Loggers.of(Recovery.class);
 
     static final int WINDOW_BYTES_MAX = 1 << 20;
     private static final long NO_LIMIT = Long.MAX_VALUE;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.journal;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.storage.IoFailures;
 import io.paxos.internal.storage.Storage;
 import io.paxos.internal.storage.StorageFile;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reserves disk space, inodes and file descriptors before the journal needs them. A failed write of records stops the
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SegmentAllocator implements Closeable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SegmentAllocator.class);
+    private static final Logger LOG = Loggers.of(SegmentAllocator.class);
 
     /**
      * Space beyond a segment's maximum size, for small records, such as promises, while no next segment is available.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.journal;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.storage.FileStatus;
 import io.paxos.internal.storage.IoFailures;
 import io.paxos.internal.storage.Storage;
@@ -13,7 +14,6 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps files ready for future segments of the log. Each is either new and filled with zeros, or the file of a trimmed
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SpareFiles implements Closeable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SpareFiles.class);
+    private static final Logger LOG = Loggers.of(SpareFiles.class);
 
     /** Maximum number of files that are kept for reuse. */
     private static final int SPARES_MAX = 16;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.snapshot;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.storage.DirectoryTree;
 import io.paxos.internal.storage.Storage;
 import io.paxos.internal.storage.StorageFile;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An empty file that marks the store and the snapshots of a node as wrong. Internal: applications must not depend on
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Without the marker, a restarted node would answer reads from that state, and pass it on to members and backups.
  */
 public final class DivergenceMarker {
-    private static final Logger LOG = LoggerFactory.getLogger(DivergenceMarker.class);
+    private static final Logger LOG = Loggers.of(DivergenceMarker.class);
 
     private static final String FILE = "stopped-as-diverged";
     private static final String SNAPSHOT_SUFFIX = ".diverged";

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.snapshot;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.storage.DirectoryTree;
 import io.paxos.internal.storage.IoFailures;
@@ -13,7 +14,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The checkpoints of a store that other members can fetch. They are sent as they are, so the node writes no copy.
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OfferedCheckpoints {
 
-    private static final Logger LOG = LoggerFactory.getLogger(OfferedCheckpoints.class);
+    private static final Logger LOG = Loggers.of(OfferedCheckpoints.class);
     private static final String PREFIX = "checkpoint-";
 
     private final DirectoryTree tree;

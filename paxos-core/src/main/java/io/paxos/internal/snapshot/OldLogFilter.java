@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.snapshot;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.Proposal;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes on the slots of a restored log that continue the state. It skips those that depend on a missing slot.
  * Internal: applications must not depend on this class.
  */
 public final class OldLogFilter implements Consumer<Proposal> {
-    private static final Logger LOG = LoggerFactory.getLogger(OldLogFilter.class);
+    private static final Logger LOG = Loggers.of(OldLogFilter.class);
 
     private final Consumer<Proposal> next;
     private long lastSkippedSlot;

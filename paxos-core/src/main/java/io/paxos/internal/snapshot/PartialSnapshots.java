@@ -3,13 +3,13 @@ package io.paxos.internal.snapshot;
 
 import static io.paxos.internal.base.Checks.checkState;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.storage.IoFailures;
 import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Begins, resumes and deletes the transfers of a {@link SnapshotStore}. A transfer consists of a partial file, and for
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PartialSnapshots {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PartialSnapshots.class);
+    private static final Logger LOG = Loggers.of(PartialSnapshots.class);
 
     private final SnapshotStore store;
     private final Storage storage;

@@ -4,6 +4,7 @@ package io.paxos.internal.snapshot;
 import static io.paxos.internal.base.Checks.checkState;
 
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
 import io.paxos.internal.storage.IoFailures;
@@ -20,7 +21,6 @@ import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages the snapshots in the journal's directory. It keeps the two newest, and one more during a transfer. Internal:
@@ -44,7 +44,7 @@ public final class SnapshotStore {
     /** Bytes between two forces of a received file. Each force can delay the journal by a few milliseconds. */
     private static final long FORCE_EVERY_BYTES = 4 << 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
+    private static final Logger LOG = Loggers.of(SnapshotStore.class);
 
     private final Storage storage;
     private final long forceEveryBytes;

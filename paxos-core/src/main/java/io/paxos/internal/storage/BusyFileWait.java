@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.storage;
 
+import io.paxos.internal.base.log.Loggers;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Repeats a file operation that Windows refuses, because a reader or a virus scanner may have the file open. On other
@@ -24,7 +24,7 @@ enum BusyFileWait {
     /** A failure stops the node. Until then, the cluster sees a slow disk. */
     LONG(30_000);
 
-    private static final Logger LOG = LoggerFactory.getLogger(BusyFileWait.class);
+    private static final Logger LOG = Loggers.of(BusyFileWait.class);
 
     private static final int PAUSE_MILLIS = 20;
     private static final int WARNING_AFTER_PAUSES = 2_000 / PAUSE_MILLIS;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.storage;
 
+import io.paxos.internal.base.log.Loggers;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The obsolete files of one directory that Windows has refused to delete. Thread-safe.
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * a break.
  */
 final class DeferredDeletions {
-    private static final Logger LOG = LoggerFactory.getLogger(DeferredDeletions.class);
+    private static final Logger LOG = Loggers.of(DeferredDeletions.class);
 
     private final Path directory;
     private final Set<String> names = ConcurrentHashMap.newKeySet();

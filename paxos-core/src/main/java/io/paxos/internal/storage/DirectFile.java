@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.storage;
 
+import io.paxos.internal.base.log.Loggers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,7 +12,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A file whose writes bypass the page cache and are durable on return ({@code O_DIRECT} and {@code O_DSYNC}). One
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DirectFile implements StorageFile {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DirectFile.class);
+    private static final Logger LOG = Loggers.of(DirectFile.class);
 
     private static final int BLOCK_BYTES = StorageIo.BLOCK_BYTES;
 

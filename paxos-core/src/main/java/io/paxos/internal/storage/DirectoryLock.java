@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.storage;
 
+import io.paxos.internal.base.log.Loggers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The exclusive lock of a directory. Thread-safe.
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DirectoryLock implements Closeable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DirectoryLock.class);
+    private static final Logger LOG = Loggers.of(DirectoryLock.class);
 
     private static final String HELD_BY_THIS_PROCESS = "this process has it open already";
     static final String HELD_BY_OTHER_PROCESS = "another process has it open";

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.storage;
 
+import io.paxos.internal.base.log.Loggers;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -14,7 +15,6 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * File operations for a file system with Windows' rules. None of them waits; see {@link BusyFileWait}.
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class WindowsFiles {
 
-    private static final Logger LOG = LoggerFactory.getLogger(WindowsFiles.class);
+    private static final Logger LOG = Loggers.of(WindowsFiles.class);
 
     private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
 

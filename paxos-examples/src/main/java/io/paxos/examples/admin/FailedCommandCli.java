@@ -12,6 +12,7 @@ import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.Subcommand;
+import io.paxos.examples.login.SecretText;
 import io.paxos.internal.host.agent.ReplicaDirectory;
 import io.paxos.internal.host.runtime.FileHostStorage;
 import io.paxos.internal.storage.FileStorage;
@@ -20,9 +21,11 @@ import io.paxos.transport.netty.internal.report.FailedCommandText;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
@@ -69,8 +72,10 @@ public final class FailedCommandCli extends Subcommand {
         List<byte[]> commands = out == null ? List.of() : FailedCommandText.commandsIn(text);
         for (int i = 0; i < commands.size(); i++) {
             Path file = Path.of(out + (i == 0 ? "" : "." + (i + 1)));
-            try {
-                Files.write(file, commands.get(i), StandardOpenOption.CREATE_NEW);
+            var options = EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            try (var bytes =
+                    Channels.newOutputStream(Files.newByteChannel(file, options, SecretText.ownerOnly(file)))) {
+                bytes.write(commands.get(i));
             } catch (IOException failed) {
                 throw new IOException("--out: " + IoFailures.describe(failed), failed);
             }

@@ -29,6 +29,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -194,6 +195,11 @@ class FailedCommandsPageTest {
             run("command show --group 3", data, "--out=" + root.resolve("read")).assertSucceeded();
             assertArrayEquals(large, Files.readAllBytes(root.resolve("sent")));
             assertArrayEquals(large, Files.readAllBytes(root.resolve("read")));
+            if (root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                assertEquals(
+                        "rw-------",
+                        PosixFilePermissions.toString(Files.getPosixFilePermissions(root.resolve("read"))));
+            }
             send("command show --group 1", "--out=" + root.resolve("sent")).assertFailed(1, "--out: ");
             send("command show", "--out=" + root.resolve("all")).assertFailed(2, "--out needs --group");
             send("command show --group 2").assertFailed(1, "nothing waits");

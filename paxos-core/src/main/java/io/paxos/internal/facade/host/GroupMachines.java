@@ -5,9 +5,11 @@ import io.paxos.DiskStateMachine;
 import io.paxos.NodeAwareStateMachine;
 import io.paxos.NodeStartException;
 import io.paxos.StateMachine;
+import io.paxos.internal.base.UserFailures;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.base.jvm.UsedMachines;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.node.MachineKeys;
 import io.paxos.internal.host.relay.CheckExecutor;
 import io.paxos.internal.host.relay.RelayMachine;
@@ -18,12 +20,15 @@ import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Creates the state machines of one group on one host. The relay asks the latest one for releases. If none is left, it
  * gets an instance that never applies a command. Thread-safe.
  */
 public final class GroupMachines<M extends StateMachine> implements RelayMachine {
+    private static final Logger LOG = Loggers.of("io.paxos.PaxosHost");
+
     private final HostConfiguration<M> configuration;
     private final int group;
     private final SharedThreads threads;
@@ -35,6 +40,8 @@ public final class GroupMachines<M extends StateMachine> implements RelayMachine
 
     /** Negative until the first question. */
     private volatile int release = -1;
+
+    private volatile boolean isFailureLogged;
 
     /** Never keeps the state of an ended replica in memory. Guarded by this object. */
     private Reference<@Nullable M> latest = new WeakReference<>(null);
@@ -69,7 +76,11 @@ public final class GroupMachines<M extends StateMachine> implements RelayMachine
     }
 
     private M create() {
-        M machine = Objects.requireNonNull(configuration.stateMachines().apply(group), "the result is null");
+        M machine = Objects.requireNonNull(
+                UserFailures.call(
+                        "the factory of the state machine",
+                        () -> configuration.stateMachines().apply(group)),
+                "the result is null");
         if (machine instanceof NodeAwareStateMachine) {
             throw new IllegalArgumentException(
                     machine.getClass().getSimpleName() + " runs only on one log; use a PaxosNode instead of a host");
@@ -118,8 +129,15 @@ public final class GroupMachines<M extends StateMachine> implements RelayMachine
             }
             return release;
         } catch (Throwable thrown) {
+            if (!isFailureLogged) {
+                isFailureLogged = true;
+                LOG.warn("{}: the state machine of group {} cannot be created", configuration.node(), group, thrown);
+            }
+            // The callers of the group get this message.
             throw new IllegalStateException(
-                    "the state machine of group " + group + " cannot be created: " + thrown, thrown);
+                    "the state machine of group " + group + " cannot be created: "
+                            + thrown.getClass().getName(),
+                    thrown);
         }
     }
 

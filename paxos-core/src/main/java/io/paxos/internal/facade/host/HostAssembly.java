@@ -8,6 +8,7 @@ import io.paxos.StateMachine;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.base.jvm.Pass;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.facade.node.InitialState;
 import io.paxos.internal.facade.node.LocalNode;
@@ -42,14 +43,13 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates the parts of a host, and starts them. As the platform of the {@link HostCore}, it later creates the node of
  * each replica too.
  */
 final class HostAssembly<M extends StateMachine> implements HostPlatform<NodeHandle<M>> {
-    private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosHost");
+    private static final Logger LOG = Loggers.of("io.paxos.PaxosHost");
     private static final int RESERVE_BYTES = 1 << 20;
 
     private final HostConfiguration<M> configuration;

@@ -6,6 +6,7 @@ import static io.paxos.internal.facade.node.ScopedMetric.gauge;
 
 import io.paxos.GroupLayout;
 import io.paxos.internal.base.health.MonitoredTask;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.NodeCounts;
 import io.paxos.internal.facade.NodeTimings;
 import io.paxos.internal.facade.node.NodeMetricSet;
@@ -30,11 +31,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Defines and measures the metrics of {@link HostMetrics}, whose methods state the contracts. Thread-safe. */
 public final class HostMetricSet {
-    private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosHost");
+    private static final Logger LOG = Loggers.of("io.paxos.PaxosHost");
     private static final int METERED_GROUPS_OF_LARGE_CLUSTER = 256;
     private static final long FIGURES_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SAMPLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -2,6 +2,7 @@
 package io.paxos.internal.facade.host;
 
 import io.paxos.StateMachine;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.host.agent.HostedNode;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.internal.host.runtime.AgentThread;
@@ -19,11 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The work of the agent's thread besides the agent: checks after each step, and the shutdown of the host. */
 final class HostUpkeep<M extends StateMachine> implements AgentThread.Host {
-    private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosHost");
+    private static final Logger LOG = Loggers.of("io.paxos.PaxosHost");
     private static final int CLOSING_TRANSFERS_MAX = 32;
 
     private final HostRuntime<M> host;

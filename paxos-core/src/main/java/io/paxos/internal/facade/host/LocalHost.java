@@ -21,6 +21,8 @@ import io.paxos.ReadResult;
 import io.paxos.ReplicatedLog;
 import io.paxos.RestoreReport;
 import io.paxos.StateMachine;
+import io.paxos.internal.base.UserFailures;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.DeferredStart;
 import io.paxos.internal.facade.StartsAtFirstUse;
 import io.paxos.internal.facade.Timeouts;
@@ -49,14 +51,13 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The application's handle of a host in this process. It exists before the {@link RunningHost} does, so that a
  * framework can inject it first. {@link PaxosHost} states the contracts. Thread-safe.
  */
 public final class LocalHost<M extends StateMachine> implements PaxosHost<M>, StartsAtFirstUse {
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosHost.class);
+    private static final Logger LOG = Loggers.of(PaxosHost.class);
     private static final int READY_ELECTIONS_MAX = 10;
 
     private final HostConfiguration<M> configuration;
@@ -363,7 +364,8 @@ public final class LocalHost<M extends StateMachine> implements PaxosHost<M>, St
         NodeEnd end = runtime().end();
         if (end != null) {
             throw end.failed()
-                    ? new NodeFailedException(end.reason(), end.cause().orElse(null), false)
+                    ? new NodeFailedException(
+                            end.reason(), UserFailures.ifOpen(end.cause().orElse(null)), false)
                     : new NodeClosedException(end.reason());
         }
         throw new NoLeaderException(

@@ -4,6 +4,7 @@ package io.paxos.internal.facade.host;
 import io.paxos.StateMachine;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.host.agent.CapacitySource;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.storage.FileStorage;
@@ -13,11 +14,10 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Measures the replicas and the volume of a running host. Thread-safe. */
 final class MeasuredCapacity<M extends StateMachine> implements CapacitySource {
-    private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosHost");
+    private static final Logger LOG = Loggers.of("io.paxos.PaxosHost");
 
     private final HostConfiguration<M> configuration;
     private final Supplier<OptionalLong> freeBytes;

@@ -65,7 +65,7 @@ public record NodeHandle<M extends StateMachine>(
             return null;
         }
         return stopOutcome instanceof CommandOutcome.Failed failed
-                ? new Failure(failed.reason(), node.needsOperator(), failed.cause())
+                ? new Failure(failed.reason(), node.needsOperator(), runtime().stopCause())
                 : new Failure("it was closed", false, null);
     }
 

@@ -6,6 +6,7 @@ import io.paxos.KeyedDiskStateMachine;
 import io.paxos.KeyedStateMachine;
 import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
+import io.paxos.internal.base.UserFailures;
 import io.paxos.internal.facade.node.DirectoryProbes;
 import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.placement.HostRecord;
@@ -47,7 +48,9 @@ final class SplitObstacles {
         }
         RunningNode node = replica.node();
         if (node.keys.admitsMisplacedKeys()
-                && node.read(ReadLevel.LOCAL, node.keys::holdsMisplacedKey)
+                && node.read(
+                                ReadLevel.LOCAL,
+                                () -> UserFailures.call("the check of the keys", node.keys::holdsMisplacedKey))
                         .join()
                         .value()) {
             return "it holds keys outside its hash slots " + node.keys.served()

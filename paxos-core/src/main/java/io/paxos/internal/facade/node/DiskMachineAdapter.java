@@ -4,6 +4,7 @@ package io.paxos.internal.facade.node;
 import io.paxos.DiskStateMachine;
 import io.paxos.KeyedDiskStateMachine;
 import io.paxos.internal.base.ThrowingRunnable;
+import io.paxos.internal.base.UserFailures;
 import io.paxos.internal.node.apply.store.DiskApplication;
 import io.paxos.internal.storage.DirectoryTree;
 import io.paxos.internal.storage.FileTree;
@@ -73,7 +74,7 @@ final class DiskMachineAdapter extends StateMachineAdapter implements DiskApplic
 
     private static void run(ThrowingRunnable<Exception> call) throws IOException {
         try {
-            call.run();
+            UserFailures.run("the store", call);
         } catch (Exception | AssertionError | LinkageError | StackOverflowError thrown) {
             throw new IOException(thrown.toString(), thrown);
         }

@@ -83,7 +83,7 @@ public final class LocalNode implements PaxosNode, StartsAtFirstUse {
                 runtime.close();
                 throw thrown;
             }
-            runtime.runAtEnd(() -> machine.onEnd(endOf(Objects.requireNonNull(runtime.stopOutcome()))));
+            runtime.runAtEnd(() -> machine.onEnd(endOf(runtime, Objects.requireNonNull(runtime.stopOutcome()))));
             runtime.tasks().include(MonitoredTask.STATE_MACHINE, () -> problemsOf(machine));
         }
     }
@@ -263,7 +263,7 @@ public final class LocalNode implements PaxosNode, StartsAtFirstUse {
 
     @Override
     public NodeEnd awaitEnd() throws InterruptedException {
-        return endOf(runtime().awaitEnd());
+        return endOf(runtime(), runtime().awaitEnd());
     }
 
     @Override
@@ -389,11 +389,11 @@ public final class LocalNode implements PaxosNode, StartsAtFirstUse {
         }
     }
 
-    private static NodeEnd endOf(CommandOutcome stopOutcome) {
+    private static NodeEnd endOf(NodeRuntime runtime, CommandOutcome stopOutcome) {
         PaxosException stopReason = OutcomeMapper.stopExceptionOf(stopOutcome);
         return new NodeEnd(
                 stopReason instanceof NodeFailedException,
                 String.valueOf(stopReason.getMessage()),
-                Optional.ofNullable(stopReason.getCause()));
+                Optional.ofNullable(runtime.stopCause()));
     }
 }

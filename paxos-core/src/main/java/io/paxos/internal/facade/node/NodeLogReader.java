@@ -12,6 +12,7 @@ import io.paxos.PaxosException;
 import io.paxos.ReadTimedOutException;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.jvm.Futures;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.PageReads;
 import io.paxos.internal.facade.routed.CallValues;
 import io.paxos.internal.model.HoldName;
@@ -41,14 +42,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads the log of this process's node, with a {@link ReplicaReader}. The completion executor decodes the pages. */
 public final class NodeLogReader implements LogReader {
     /** Bounds the memory of the pages that wait for the completion executor. */
     public static final int READS_MAX = 256;
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosNode");
+    private static final Logger LOG = Loggers.of("io.paxos.PaxosNode");
     private static final long STATUS_POLL_MILLIS = 10;
 
     private final RunningNode node;

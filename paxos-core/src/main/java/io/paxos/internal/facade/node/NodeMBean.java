@@ -2,6 +2,7 @@
 package io.paxos.internal.facade.node;
 
 import io.paxos.Metric;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.NodeTimings;
 import io.paxos.internal.facade.TimerMetric;
 import io.paxos.model.ClusterId;
@@ -28,11 +29,10 @@ import javax.management.MBeanInfo;
 import javax.management.ObjectName;
 import javax.management.ReflectionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Offers each {@link Metric} as a read-only attribute, named by its key. A timer has a count and a sum. */
 public final class NodeMBean implements DynamicMBean {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeMBean.class);
+    private static final Logger LOG = Loggers.of(NodeMBean.class);
 
     private final Supplier<List<Metric>> metrics;
     private final Map<TimerMetric, TimerTotals> timers = new EnumMap<>(TimerMetric.class);

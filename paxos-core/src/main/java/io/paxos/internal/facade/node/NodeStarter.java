@@ -9,6 +9,7 @@ import io.paxos.StateMachine;
 import io.paxos.internal.base.InvalidSettingException;
 import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.base.jvm.UsedMachines;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.group.GroupRules;
 import io.paxos.internal.group.exchange.ExchangeLimits;
 import io.paxos.internal.host.HostPlatform;
@@ -43,7 +44,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.function.Supplier;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts a node: formats its directory if allowed, opens the journal and assembles the runtime. On failure, it closes
@@ -147,7 +147,7 @@ public final class NodeStarter {
             try {
                 StoreVolume.record(configuration.directory());
             } catch (IOException failed) {
-                LoggerFactory.getLogger("io.paxos.PaxosNode")
+                Loggers.of("io.paxos.PaxosNode")
                         .warn("{}: cannot record the store's volume: {}", configuration.node(), messageOf(failed));
             }
         }
@@ -166,7 +166,7 @@ public final class NodeStarter {
             return;
         }
         for (String mistake : checks.mistakes(founding == null ? null : founding.membership())) {
-            LoggerFactory.getLogger("io.paxos.PaxosNode").warn("{}: {}", configuration.node(), mistake);
+            Loggers.of("io.paxos.PaxosNode").warn("{}: {}", configuration.node(), mistake);
         }
     }
 
@@ -226,7 +226,7 @@ public final class NodeStarter {
         try {
             journal.close();
         } catch (IOException closeFailure) {
-            LoggerFactory.getLogger("io.paxos.PaxosNode").warn("the journal cannot be closed", closeFailure);
+            Loggers.of("io.paxos.PaxosNode").warn("the journal cannot be closed", closeFailure);
         }
     }
 
@@ -254,7 +254,7 @@ public final class NodeStarter {
             Journal journal =
                     opener.open(new NodeStart(storage, configuration.cluster(), configuration.node()), hasStore);
             for (JournalDamage each : journal.damage()) {
-                LoggerFactory.getLogger("io.paxos.PaxosNode").warn("damage in {}: {}", directory, each);
+                Loggers.of("io.paxos.PaxosNode").warn("damage in {}: {}", directory, each);
             }
             return journal;
         } catch (IOException failed) {
@@ -339,7 +339,7 @@ public final class NodeStarter {
     }
 
     private static void logFormatted(Storage storage, ClusterId cluster, NodeId node) {
-        LoggerFactory.getLogger("io.paxos.PaxosNode").info("{}: formatted {} for cluster {}", node, storage, cluster);
+        Loggers.of("io.paxos.PaxosNode").info("{}: formatted {} for cluster {}", node, storage, cluster);
     }
 
     private static Incarnation freshIncarnation() {

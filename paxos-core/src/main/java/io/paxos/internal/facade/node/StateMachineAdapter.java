@@ -13,9 +13,11 @@ import io.paxos.TransactionalStateMachine;
 import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.EventOverflow;
+import io.paxos.internal.base.UserFailures;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.base.jvm.RunningCheck;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.CapturedState;
 import io.paxos.internal.node.apply.EventOverflowException;
@@ -35,12 +37,13 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Adapts the application's {@link StateMachine} to the driver. */
 public sealed class StateMachineAdapter implements Application permits DiskMachineAdapter {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.paxos.PaxosNode");
+    private static final Logger LOG = Loggers.of("io.paxos.PaxosNode");
+    private static final String RESTORE = "the state machine's restore";
+    private static final String SNAPSHOT = "the state machine's snapshot";
 
     private final StateMachine machine;
     private volatile TaskHealth tasks = new TaskHealth(() -> 0); // Until reportTo, no node reads it.
@@ -172,13 +175,16 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
     @Override
     public long historyMicros() {
         return machine instanceof HistoricStateMachine historic
-                ? Math.max(0, TimeUnit.MICROSECONDS.convert(historic.history()))
+                ? Math.max(
+                        0,
+                        TimeUnit.MICROSECONDS.convert(
+                                UserFailures.call("the state machine's history", historic::history)))
                 : 0;
     }
 
     @Override
     public Consumer<Runnable> keep() {
-        return ((HistoricStateMachine) machine).keep()::read;
+        return UserFailures.call("the state machine's keep", ((HistoricStateMachine) machine)::keep)::read;
     }
 
     @Override
@@ -188,7 +194,7 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
 
     @Override
     public int release() {
-        int release = machine.release();
+        int release = UserFailures.call("the state machine's release", machine::release);
         if (release < 0) {
             throw new NodeStartException("the state machine's release() returned " + release + "; use 0 or more");
         }
@@ -221,14 +227,14 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
 
     @Override
     public CapturedState capture(int agreedRelease) {
-        Snapshot snapshot = machine.snapshot(agreedRelease);
+        Snapshot snapshot = UserFailures.call(SNAPSHOT, () -> machine.snapshot(agreedRelease));
 
         return new Capture(checkPresent(snapshot, "the state machine's snapshot() returned null"), tasks);
     }
 
     @Override
     public void restore(DataInput in) throws IOException {
-        machine.restore(in);
+        UserFailures.run(RESTORE, () -> machine.restore(in));
     }
 
     @Override
@@ -242,13 +248,15 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
 
     @Override
     public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
-        return Objects.requireNonNull(machine.prepareRestore(in), "prepareRestore() returned null");
+        Optional<Runnable> prepared = UserFailures.call(RESTORE, () -> machine.prepareRestore(in));
+        return Objects.requireNonNull(prepared, "prepareRestore() returned null")
+                .map(replace -> () -> UserFailures.run(RESTORE, replace::run));
     }
 
     private record Capture(Snapshot snapshot, TaskHealth tasks) implements CapturedState {
         @Override
         public void writeTo(DataOutput out) throws IOException {
-            snapshot.writeTo(out);
+            UserFailures.run(SNAPSHOT, () -> snapshot.writeTo(out));
         }
 
         @Override

@@ -14,6 +14,7 @@ import io.paxos.ReadRefusedException;
 import io.paxos.ReadTimedOutException;
 import io.paxos.ReplicatedGroups;
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.UserFailures;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.TransactionBuilder;
@@ -404,7 +405,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
         HostedNode.Failure failure = host.core.failure();
         return failure == null
                 ? new NodeClosedException("the host was closed")
-                : new NodeFailedException(failure.reason(), failure.cause(), false);
+                : new NodeFailedException(failure.reason(), UserFailures.ifOpen(failure.cause()), false);
     }
 
     // ---- the relay's thread ----

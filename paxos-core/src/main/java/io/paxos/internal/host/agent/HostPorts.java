@@ -78,6 +78,9 @@ public interface HostPorts {
     /** Reports why the group's replica does not run. The empty string withdraws the report. */
     void onProblem(int group, String problem);
 
+    /** Logs a failure whose text a problem omits, because it can hold the application's data. */
+    default void onApplicationFailure(int group, Throwable failure) {}
+
     /**
      * Reports a directory that the placement does not list, and that the host must not delete. The empty string
      * withdraws the report. Any thread may call this method.

@@ -271,7 +271,7 @@ final class HostSplits {
     private boolean mayFormat(Birth birth, LocalReplica child, @Nullable HostedNode parent) {
         if (birth.obstacle == null && parent != null && parent.status().ready()) {
             birth.obstacle = ports.runInBackground(() -> Objects.requireNonNullElse(parent.splitObstacle(), ""))
-                    .exceptionally(ReplicaWork::describe);
+                    .exceptionally(failure -> ReplicaWork.report(ports, child.group, failure));
         }
         if (birth.obstacle == null || !birth.obstacle.isDone()) {
             return false;

@@ -2,6 +2,7 @@
 package io.paxos.internal.host.agent;
 
 import io.paxos.internal.base.ThrowingRunnable;
+import io.paxos.internal.base.UserFailures;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Lineage;
 import io.paxos.internal.host.placement.Placement;
@@ -152,7 +153,7 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
         } catch (HostPorts.StartRefusedException refused) {
             return new Result(directory, null, describe(refused), true, false);
         } catch (Throwable failed) { // The application may throw anything, also an OutOfMemoryError.
-            Result closed = close(directory, null, describe(failed));
+            Result closed = close(directory, null, report(ports, directory.group(), failed));
             boolean isUnusable = isCausedByFiles(directory.owner() == null ? directories.failureOf(directory) : failed);
             return new Result(closed.directory(), null, closed.problem(), false, isUnusable);
         }
@@ -193,11 +194,25 @@ record ReplicaWork(ReplicaDirectories directories, HostPorts ports) {
             operation.run();
             return new Result(directories.read(directory), null, "");
         } catch (IOException | RuntimeException failed) {
-            return new Result(directories.read(directory.after(failed)), null, describe(failed));
+            return new Result(
+                    directories.read(directory.after(failed)), null, report(ports, directory.group(), failed));
         }
     }
 
+    /** Like {@link #describe}, and logs what that omits. */
+    static String report(HostPorts ports, int group, Throwable failure) {
+        if (UserFailures.openTextOf(failure).isPresent()) {
+            ports.onApplicationFailure(group, failure);
+        }
+        return describe(failure);
+    }
+
+    /** Returns the text for the health, the placement and the callers of the group. */
     static String describe(Throwable failure) {
+        return UserFailures.openTextOf(failure).orElseGet(() -> messageOf(failure));
+    }
+
+    private static String messageOf(Throwable failure) {
         return failure instanceof IOException io
                 ? IoFailures.describe(io)
                 : failure instanceof Error || failure.getMessage() == null ? failure.toString() : failure.getMessage();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.host.runtime;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.host.HostJournals;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -8,11 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The thread that writes a host log. It runs neither a core nor the application, so no group can stall it. */
 public final class HostLogWriter {
-    private static final Logger LOG = LoggerFactory.getLogger(HostLogWriter.class);
+    private static final Logger LOG = Loggers.of(HostLogWriter.class);
     private static final long CLOSE_SECONDS_MAX = 10;
 
     private final String host;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.callback;
 
+import io.paxos.internal.base.log.Loggers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes tasks to the application's executor, and takes them back if the executor does not start them. Thread-safe.
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ExecutorRelay {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ExecutorRelay.class);
+    private static final Logger LOG = Loggers.of(ExecutorRelay.class);
 
     /** The executor is stalled when the same task has been the oldest one for this long. */
     private static final long STALLED_MILLIS = 500;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.callback;
 
+import io.paxos.internal.base.log.Loggers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks in order on one thread. If a task blocks, another thread takes over the queue. Thread-safe.
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TakeoverPool implements CallbackQueue {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TakeoverPool.class);
+    private static final Logger LOG = Loggers.of(TakeoverPool.class);
 
     /** Number of threads above which the pool is saturated. See {@link CallbackDispatcher#isSaturated}. */
     static final int BLOCKED_MAX = 2_048;

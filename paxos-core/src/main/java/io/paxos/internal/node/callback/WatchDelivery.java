@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.callback;
 
+import io.paxos.internal.base.log.Loggers;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The base of every watch. Passes the answers to the listener, one at a time. A newer answer replaces one that still
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class WatchDelivery<T> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(WatchDelivery.class);
+    private static final Logger LOG = Loggers.of(WatchDelivery.class);
 
     /** All watches of the process share one account, so that they leave space for reads. */
     private static final HeapBudget.Account ACCOUNT = HeapBudget.QUERIES.open();

@@ -2,6 +2,7 @@
 package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.base.ThrowingRunnable;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.Application;
@@ -24,7 +25,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link TaskApplier}. A lock lets one thread at a time use the state machine.
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ApplyWorker.class);
+    private static final Logger LOG = Loggers.of(ApplyWorker.class);
 
     /** Maximum size of a batch on a borrowed thread. A larger batch justifies a thread switch. */
     private static final long INLINE_BYTES_MAX = 128 << 10;

@@ -4,6 +4,7 @@ package io.paxos.internal.node.runtime;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.driver.DriverStatus;
@@ -16,12 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The leadership transfer of a node that closes. It spares the cluster an election timeout or a lease. */
 record ClosingTransfer(NodeComponents components, CoreInbox inbox, StatusPublisher publisher, EventReporter reporter) {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClosingTransfer.class);
+    private static final Logger LOG = Loggers.of(ClosingTransfer.class);
 
     /** Transfers leadership if this node leads and can reach another voter. Waits at most one election timeout. */
     void run() {

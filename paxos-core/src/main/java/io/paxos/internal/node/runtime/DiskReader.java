@@ -5,6 +5,7 @@ import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.health.CallTimer;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.journal.UnknownSlotsException;
 import io.paxos.internal.node.apply.SnapshotReadRequest;
 import io.paxos.internal.node.driver.JournalRead;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the read thread, which reads the log and snapshots so that the {@link CoreLoop} never waits for a read. Reads of
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskReader implements SerialTask {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DiskReader.class);
+    private static final Logger LOG = Loggers.of(DiskReader.class);
 
     private final BatchQueue<ThrowingRunnable<IOException>> reads = new BatchQueue<>();
     private final JournalTasks journal;

@@ -104,7 +104,7 @@ public final class LocalCommands {
             counters.onRefused();
             return earlierStop != null ? earlierStop.outcome() : overload();
         }
-        OpenSubmissions.Ticket ticket = submissions.open(submission.completion());
+        OpenSubmissions.Ticket ticket = submissions.open(submission.payload(), submission.completion());
         DriverInput input = driver -> driver.submit(submission.with(ticket));
         if (!inbox.tryHold(input, 1, submission.payload().length)) {
             if (wakesCore) {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.ReleaseFile;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads and writes the {@link ReleaseFile} of a node without a host. */
 final class LoneReleases {
-    private static final Logger LOG = LoggerFactory.getLogger(LoneReleases.class);
+    private static final Logger LOG = Loggers.of(LoneReleases.class);
 
     private LoneReleases() {}
 

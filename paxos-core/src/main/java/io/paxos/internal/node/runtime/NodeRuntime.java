@@ -6,6 +6,7 @@ import static io.paxos.internal.base.Checks.checkState;
 import io.paxos.internal.base.admission.Objection;
 import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.journal.JournalDamage;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.apply.InFlightGuard;
@@ -46,7 +47,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Accepts the requests of callers for a node, from its start to its end. {@link NodeAssembly} creates the parts.
@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
  * the protocol logic, which one thread at a time runs under the {@link CoreLock}.
  */
 public final class NodeRuntime {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
+    private static final Logger LOG = Loggers.of(NodeRuntime.class);
 
     private final NodeAssembly parts;
     private final AtomicInteger demandedRelease = new AtomicInteger();
@@ -349,6 +349,12 @@ public final class NodeRuntime {
     public @Nullable CommandOutcome stopOutcome() {
         StopSignal.Stop reason = parts.stop.reason();
         return reason == null ? null : reason.outcome();
+    }
+
+    /** Returns the exception that has stopped the node. It can hold the application's data, so no caller gets it. */
+    public @Nullable Throwable stopCause() {
+        StopSignal.Stop reason = parts.stop.reason();
+        return reason == null ? null : reason.cause();
     }
 
     /** Waits for readiness, a stop or the timeout. Returns whether the node is ready. */

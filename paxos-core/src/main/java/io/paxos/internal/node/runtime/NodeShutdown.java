@@ -2,6 +2,7 @@
 package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.base.ThrowingRunnable;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.node.apply.store.DiskState;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
@@ -21,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Shuts a node down after it was closed or has failed.
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeShutdown {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
+    private static final Logger LOG = Loggers.of(NodeShutdown.class);
 
     /** Maximum wait for all threads. The shutdown abandons a thread that is stuck in application code or on disk. */
     private static final long JOIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -121,7 +121,7 @@ final class NodeShutdown {
         attempt(requests.publisher()::end);
         if (reason != null && reason.isFailure()) {
             // Notify the application first, because closing the transport or the journal may hang.
-            attempt(() -> requests.submissions().completeAll(reason.outcome()));
+            attempt(() -> requests.submissions().completeAll(reason::outcomeFor));
             attempt(() -> requests.reads().failAll(reason.readFailure()));
             attempt(() -> LOG.error("{}: stopped permanently: {}", node, reason.reason(), reason.cause()));
             attempt(() -> callbacks.notifyFailure(reason.reason(), reason.cause(), leaderReporter.end()));
@@ -136,7 +136,7 @@ final class NodeShutdown {
                 ? NodeOutcomes.CLOSED
                 : new CommandOutcome.Failed(
                         "the core thread did not end within " + JOIN_TIMEOUT_NANOS / 1_000_000 + " ms", null);
-        attempt(() -> requests.submissions().completeAll(remainingOutcome));
+        attempt(() -> requests.submissions().completeAll(command -> remainingOutcome));
         attempt(requests.transfers()::end);
         attempt(requests.changes()::end);
         attempt(() -> requests.reads().failAll(StopSignal.CLOSED.readFailure()));
@@ -190,7 +190,7 @@ final class NodeShutdown {
     void completeIfMissed(OpenSubmissions.Ticket ticket) {
         StopSignal.Stop reason = stop.reason();
         if (reason != null && (reason.isFailure() || coreEnded)) {
-            ticket.complete(reason.outcome());
+            ticket.complete(reason.outcomeFor(ticket.command()));
         }
     }
 

@@ -4,18 +4,18 @@ package io.paxos.internal.node.runtime;
 import io.paxos.internal.base.health.CallTimer;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.node.event.EventLog;
 import io.paxos.internal.node.work.JournalTasks;
 import java.io.IOException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies the old segments and events that the start has skipped, and then ends. As part of the read task, each
  * file would delay the replay, catch-up and holds.
  */
 final class SegmentVerifier implements SerialTask {
-    private static final Logger LOG = LoggerFactory.getLogger(SegmentVerifier.class);
+    private static final Logger LOG = Loggers.of(SegmentVerifier.class);
 
     private final BatchQueue<Void> queue = new BatchQueue<>();
     private final JournalTasks journal;

@@ -2,16 +2,16 @@
 package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.base.ThrowingRunnable;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.storage.ResourceShortageException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Repeats a read while its file cannot be opened for lack of file descriptors. Blocks the calling thread. */
 final class ShortageRetry {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ShortageRetry.class);
+    private static final Logger LOG = Loggers.of(ShortageRetry.class);
     private static final long RETRY_MILLIS = 100;
 
     private ShortageRetry() {}

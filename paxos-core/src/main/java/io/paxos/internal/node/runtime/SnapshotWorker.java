@@ -4,6 +4,7 @@ package io.paxos.internal.node.runtime;
 import io.paxos.internal.base.health.CallTimer;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.CapturedState;
@@ -29,7 +30,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Queues the {@link SnapshotTasks} for the {@link SnapshotRunner}, so that neither the core nor the state machine
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotWorker implements SnapshotTasks.Owner {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotWorker.class);
+    private static final Logger LOG = Loggers.of(SnapshotWorker.class);
 
     private static final long PROGRESS_MILLIS = 5_000;
 

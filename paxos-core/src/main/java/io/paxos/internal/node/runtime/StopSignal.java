@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.base.UserFailures;
 import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.store.StoreFailedException;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
+import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.MissedSkipException;
 import io.paxos.internal.node.failure.RestartNeededException;
 import io.paxos.internal.protocol.InvariantViolation;
+import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,10 +38,20 @@ public final class StopSignal {
     /**
      * The reason for a stop.
      *
-     * @param reason a sentence for the operator
-     * @param cause the exception, if there was one
+     * @param reason a sentence for any reader, without the text of an exception from the application's code
+     * @param cause the exception, if there was one. It is for the log and the owner of the node
+     * @param openCause the exception, if any caller may get it
+     * @param applyFailure set if the state machine has thrown
      */
-    public record Stop(Kind kind, String reason, @Nullable Throwable cause) {
+    public record Stop(
+            Kind kind,
+            String reason,
+            @Nullable Throwable cause,
+            @Nullable Throwable openCause,
+            @Nullable ApplyFailedException applyFailure) {
+        Stop(Kind kind, String reason) {
+            this(kind, reason, null, null, null);
+        }
 
         boolean isFailure() {
             return kind != Kind.CLOSED;
@@ -60,18 +73,29 @@ public final class StopSignal {
         }
 
         CommandOutcome outcome() {
-            return kind == Kind.CLOSED ? NodeOutcomes.CLOSED : new CommandOutcome.Failed(reason, cause);
+            return kind == Kind.CLOSED ? NodeOutcomes.CLOSED : new CommandOutcome.Failed(reason, openCause);
+        }
+
+        /** Returns the outcome for the caller of this command. Only the failed command's caller gets the text. */
+        CommandOutcome outcomeFor(byte @Nullable [] command) {
+            FailedCall call = applyFailure == null ? null : applyFailure.call();
+            return applyFailure != null
+                            && call != null
+                            && call.kind() == FailedCall.Kind.COMMAND
+                            && Arrays.equals(call.commands().get(0), command)
+                    ? new CommandOutcome.Failed(String.valueOf(applyFailure.getMessage()), cause)
+                    : outcome();
         }
 
         ReadFailure readFailure() {
             return kind == Kind.CLOSED
                     ? new ReadFailure(ReadFailure.Kind.CLOSED, reason, null)
-                    : new ReadFailure(ReadFailure.Kind.FAILED, "the node stopped permanently: " + reason, cause);
+                    : new ReadFailure(ReadFailure.Kind.FAILED, "the node stopped permanently: " + reason, openCause);
         }
     }
 
-    static final Stop CLOSED = new Stop(Kind.CLOSED, "the node was closed", null);
-    private static final Stop OUT_OF_MEMORY = new Stop(Kind.FAILED, "the JVM is out of memory", null);
+    static final Stop CLOSED = new Stop(Kind.CLOSED, "the node was closed");
+    private static final Stop OUT_OF_MEMORY = new Stop(Kind.FAILED, "the JVM is out of memory");
 
     private final AtomicReference<@Nullable Stop> stop = new AtomicReference<>();
     final CountDownLatch requestedLatch = new CountDownLatch(1);
@@ -85,7 +109,8 @@ public final class StopSignal {
     /** The name of an internal class would make a mistake of the operator look like a bug of the library. */
     private static String describe(Throwable cause) {
         boolean isExpected = cause instanceof AgreedReleaseException || cause instanceof MissedSkipException;
-        return isExpected ? String.valueOf(cause.getMessage()) : cause.toString();
+        return UserFailures.openTextOf(cause)
+                .orElseGet(() -> isExpected ? String.valueOf(cause.getMessage()) : cause.toString());
     }
 
     /** Stops the node because of an exception. The activity, such as "journal", begins the message. Never throws. */
@@ -98,8 +123,23 @@ public final class StopSignal {
                     || (cause instanceof StoreFailedException store && store.isDivergence());
             Kind kind = isUnsafe ? Kind.UNSAFE : Kind.FAILED;
             failure = cause instanceof ApplyFailedException thrown
-                    ? new Stop(Kind.APPLY_FAILED, String.valueOf(thrown.getMessage()), thrown.getCause())
-                    : new Stop(kind, activity + ": " + describe(cause), cause);
+                    ? new Stop(Kind.APPLY_FAILED, thrown.openText(), thrown.getCause(), null, thrown)
+                    : new Stop(kind, activity + ": " + describe(cause), cause, UserFailures.ifOpen(cause), null);
+        } catch (Throwable noMemory) {
+            failure = OUT_OF_MEMORY;
+        }
+        request(failure);
+    }
+
+    /** Like {@link #fail(Object, Throwable)}, for a failure in a callback of the application. */
+    public void failInCallback(String activity, Throwable error) {
+        if (error instanceof OutOfMemoryError) {
+            fail(activity, error);
+            return;
+        }
+        Stop failure;
+        try {
+            failure = new Stop(Kind.FAILED, activity + ": " + error.getClass().getName(), error, null, null);
         } catch (Throwable noMemory) {
             failure = OUT_OF_MEMORY;
         }
@@ -108,12 +148,12 @@ public final class StopSignal {
 
     /** Stops the node because of a failure without an exception. */
     void fail(String reason) {
-        request(new Stop(Kind.FAILED, reason, null));
+        request(new Stop(Kind.FAILED, reason));
     }
 
     /** Stops the node because continuing would be unsafe, also after a restart. */
     void failAsUnsafe(String reason) {
-        request(new Stop(Kind.UNSAFE, reason, null));
+        request(new Stop(Kind.UNSAFE, reason));
     }
 
     private void request(Stop reason) {

@@ -5,6 +5,7 @@ import io.paxos.Outcome;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.tables.batch.CallEnd;
@@ -23,11 +24,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Everything that runs for the tables of one node, from its start until its end. Thread-safe. */
 public final class TableRuntime {
-    private static final Logger LOG = LoggerFactory.getLogger(TableRuntime.class);
+    private static final Logger LOG = Loggers.of(TableRuntime.class);
 
     private static final long TICK_MILLIS = 20;
     private static final long IDLE_TICK_MILLIS = 1_000;

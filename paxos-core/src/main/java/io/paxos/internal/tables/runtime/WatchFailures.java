@@ -3,6 +3,7 @@ package io.paxos.internal.tables.runtime;
 
 import io.paxos.PaxosNode;
 import io.paxos.Watch;
+import io.paxos.internal.base.log.Loggers;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,11 +11,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps a watch alive when its listener throws, and reports that until a later call succeeds. Thread-safe. */
 public final class WatchFailures {
-    private static final Logger LOG = LoggerFactory.getLogger(WatchFailures.class);
+    private static final Logger LOG = Loggers.of(WatchFailures.class);
 
     /** Holds a reason for each watch whose last call has failed. */
     private final Set<AtomicReference<@Nullable String>> watches = ConcurrentHashMap.newKeySet();

@@ -113,7 +113,7 @@ class HostIsolationTest {
                     },
                     builder -> {});
             var unused = hosts.replica(1).node().execute(exhaustCommand());
-            awaitFailure(host, 3, "OutOfMemoryError: planted");
+            awaitFailure(host, 3, "the factory of the state machine threw java.lang.OutOfMemoryError");
             awaitFailure(host, 3, "Only if the group has a working majority on other hosts, you may instead move");
             String reason = awaitFailure(host, 1, "Fix the cause and restart n1");
             assertTrue(reason.contains("OutOfMemoryError"), reason);

@@ -71,8 +71,7 @@ public class SnapshotWorkerTest {
                         "n7: gives up the transfer of snapshot " + new SnapshotId(30, 5_000, 1)
                                 + ", because its source no longer sends it. Check that member and its link"),
                 log.list.stream()
-                        .filter(line -> line.getMessage().contains("gives up the transfer"))
-                        .filter(line -> line.getArgumentArray()[0].equals("n7"))
+                        .filter(line -> line.getFormattedMessage().startsWith("n7: gives up the transfer"))
                         .map(ILoggingEvent::getFormattedMessage)
                         .toList());
     }

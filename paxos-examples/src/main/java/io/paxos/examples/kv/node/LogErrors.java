@@ -16,10 +16,10 @@ import io.paxos.examples.kv.redis.Refusals.Limit;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.internal.base.admission.RefusalTexts;
 import io.paxos.internal.base.jvm.Futures;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.Decline;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Translates failures of the node into error replies. Each reply begins with an error code, which states whether the
@@ -37,7 +37,7 @@ public final class LogErrors {
     public static final byte[] KEY_MOVED =
             RespReply.error("TRYAGAIN not applied: a split has paused these keys; see paxos-kv group list");
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogErrors.class);
+    private static final Logger LOG = Loggers.of(LogErrors.class);
 
     private static final String OUTCOME_UNKNOWN = "outcome unknown, may have been applied";
 
@@ -61,7 +61,7 @@ public final class LogErrors {
             return RespReply.error("TRYAGAIN the read failed: " + cause.getMessage());
         }
         LOG.error("a read failed with an unexpected exception", cause);
-        return RespReply.error("ERR the read failed: " + cause);
+        return RespReply.error("ERR the read failed: " + nameOf(cause));
     }
 
     /** Returns the reply to a read that has waited without success for the node to load its state. */
@@ -117,6 +117,12 @@ public final class LogErrors {
         }
         LOG.error("a submission failed with an unexpected exception", cause);
         boolean mayBeApplied = !(cause instanceof PaxosException paxosFailure) || paxosFailure.mayHaveBeenApplied();
-        return RespReply.error((mayBeApplied ? "UNKNOWN " + OUTCOME_UNKNOWN : "ERR not applied") + ": " + cause);
+        return RespReply.error(
+                (mayBeApplied ? "UNKNOWN " + OUTCOME_UNKNOWN : "ERR not applied") + ": " + nameOf(cause));
+    }
+
+    /** The text of an unexpected exception can hold the data of another client, so only the log has it. */
+    private static String nameOf(@Nullable Throwable cause) {
+        return cause == null ? "no reason" : cause.getClass().getName();
     }
 }

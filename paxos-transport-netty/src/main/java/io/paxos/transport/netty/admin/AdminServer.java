@@ -3,6 +3,7 @@ package io.paxos.transport.netty.admin;
 
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.NettyVersion;
 import io.paxos.transport.netty.internal.tls.TlsCredentials;
@@ -13,7 +14,6 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP port through which operators and their tools reach a node or a host. Thread-safe.
@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * {@code status}, {@code member}, {@code host}, {@code group}, {@code transfer} and {@code backup} of {@code paxos-kv}
  * accept the address {@code http://host:port}. {@code docs/one-log/monitoring.md} lists the paths for {@code GET}.
  *
- * <p>The port speaks plain HTTP, and also {@linkplain AdminServerBuilder#tls TLS} if it has a certificate or its node has
- * a cluster secret. On loopback, it refuses a {@code Host} other than {@code localhost}, an IP address or its own host.
+ * <p>The port speaks plain HTTP. It also offers {@linkplain AdminServerBuilder#tls TLS} if it has a certificate, or if
+ * its node has a cluster secret. On loopback, it refuses a {@code Host} other than {@code localhost}, an IP address or
+ * its configured host.
  *
  * <p>A change is a {@code POST} with the header {@code Authorization: Bearer SECRET}. The status is 200 or 202 for
  * success, and 400 or 409 for a refusal. After 503, the change was not sent. After 504, it may still take effect.
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AdminServer implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+    private static final Logger LOG = Loggers.of(AdminServer.class);
 
     private final HttpListener listener;
     private final AdminRoutes routes;

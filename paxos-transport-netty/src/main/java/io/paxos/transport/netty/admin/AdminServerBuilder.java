@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +67,8 @@ public final class AdminServerBuilder {
      * Offers TLS with a certificate chain in any order, and an unencrypted private key. Reads both PEM files at once.
      * The server reloads them each minute, and adds their expiry and problems to the node's metrics and health.
      *
-     * <p>The same port still serves plain HTTP, for probes and Prometheus. Default: the port offers TLS once a node with
-     * a cluster secret is attached.
+     * <p>The same port still serves plain HTTP, for probes and Prometheus. Default: the port offers TLS once a node
+     * with a cluster secret is attached.
      *
      * @throws IllegalArgumentException if a file is missing or invalid, or the key belongs to no certificate
      */
@@ -157,7 +158,8 @@ public final class AdminServerBuilder {
                 List.copyOf(warnings),
                 List.copyOf(figures),
                 fields,
-                metrics);
+                metrics,
+                new AtomicLong());
         return new AdminServer(address, settings, credentials, server);
     }
 }

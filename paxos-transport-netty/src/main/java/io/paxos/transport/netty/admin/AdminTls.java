@@ -3,6 +3,7 @@ package io.paxos.transport.netty.admin;
 
 import io.netty.channel.ChannelPipeline;
 import io.paxos.PaxosNode;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.SessionGateway;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.endpoint.EndpointTls;
@@ -16,14 +17,13 @@ import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Offers TLS next to plain HTTP, with the port's own certificate or else with the secret of the attached node.
  * Handshakes run on their own threads, so they delay no probe. Thread-safe.
  */
 final class AdminTls {
-    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+    private static final Logger LOG = Loggers.of(AdminServer.class);
 
     private final Address address;
     private final boolean hasOwnCertificate;

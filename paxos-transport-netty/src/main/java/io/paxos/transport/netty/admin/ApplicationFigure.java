@@ -3,18 +3,18 @@ package io.paxos.transport.netty.admin;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.util.Objects;
 import java.util.function.DoubleSupplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A number that the application adds to the page, the status and the metrics. */
 record ApplicationFigure(String name, String description, DoubleSupplier source) {
 
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]*+(?:\\.[a-z0-9_]++)*+");
-    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+    private static final Logger LOG = Loggers.of(AdminServer.class);
 
     ApplicationFigure {
         Objects.requireNonNull(description, "description");

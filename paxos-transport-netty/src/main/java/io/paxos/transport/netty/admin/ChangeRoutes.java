@@ -8,6 +8,7 @@ import io.paxos.NodeStatus;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import io.paxos.transport.netty.internal.operator.MemberListing;
@@ -22,7 +23,6 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers the requests that change the members, the layout or the leader, or take a snapshot. No method blocks.
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 record ChangeRoutes(@Nullable AdminSecret secret) {
 
-    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+    private static final Logger LOG = Loggers.of(AdminServer.class);
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Pattern SPACES = Pattern.compile("\\s+");

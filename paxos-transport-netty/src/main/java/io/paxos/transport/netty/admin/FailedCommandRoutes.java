@@ -5,6 +5,7 @@ import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.HostedGroup;
 import io.paxos.PaxosNode;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.report.FailedCommandText;
@@ -17,11 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Shows and skips failed commands. Both need the secret, because a command is the application's data. */
 final class FailedCommandRoutes {
-    private static final Logger AUDIT = LoggerFactory.getLogger("io.paxos.audit");
+    private static final Logger AUDIT = Loggers.of("io.paxos.audit");
     private static final String GROUP = "(?:GROUP (?<group>[1-9][0-9]{0,6}) )?";
     private static final Pattern SHOW_BODY = Pattern.compile(GROUP, Pattern.CASE_INSENSITIVE);
     private static final Pattern SKIP_BODY = Pattern.compile(

@@ -7,18 +7,18 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads one HTTP request, answers it, and ends the connection. A client has ten seconds for that. */
 @SuppressWarnings("FutureReturnValueIgnored") // the deadline closes a connection that fails or stalls
 final class HttpConnection extends SimpleChannelInboundHandler<Object> {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+    private static final Logger LOG = Loggers.of(HttpConnection.class);
     private static final long CONNECTION_SECONDS_MAX = 10;
 
     /** Answers requests. Runs on the event loop, and must not block. */

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.admin;
 import io.paxos.Metric;
 import io.paxos.internal.base.LibraryVersion;
 import io.paxos.internal.base.Markup;
+import io.paxos.internal.base.PlainText;
 import io.paxos.transport.netty.admin.ActivityHistory.SeenLeader;
 import io.paxos.transport.netty.internal.report.InfoFields;
 import io.paxos.transport.netty.internal.report.Voters;
@@ -260,7 +261,8 @@ record StatusPage(InfoFields info, ActivityHistory history, AdminSettings settin
     }
 
     static String escape(String text) {
-        return text.replace("&", "&amp;")
+        return PlainText.printableLines(text)
+                .replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")
                 .replace("\"", "&quot;");

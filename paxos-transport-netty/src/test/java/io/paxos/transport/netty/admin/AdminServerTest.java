@@ -280,7 +280,7 @@ class AdminServerTest {
         warnings = () -> {
             throw new IllegalStateException("no database");
         };
-        await("/ready", 503, "a check of the application failed: java.lang.IllegalStateException: no database");
+        await("/ready", 503, "a check of the application failed: java.lang.IllegalStateException\n");
 
         warnings = () -> released.thenApply(ignored -> List.of("late")).join();
         Socket ready = send("GET /ready HTTP/1.1\r\n\r\n");

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /** Constructed data for the page of n1. Group k lives on host k and the next two hosts. */
@@ -89,7 +90,8 @@ final class SampleCluster {
 
     String page(String path) {
         HostSections sections = sections(path);
-        AdminSettings settings = new AdminSettings("", null, List.of(), List.of(), List.of(), Map::of, null);
+        AdminSettings settings =
+                new AdminSettings("", null, List.of(), List.of(), List.of(), Map::of, null, new AtomicLong());
         return new StatusPage(sections.info(), new ActivityHistory(), settings)
                 .html(sections, List.of(), Instant.EPOCH);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.HoldName;
@@ -19,13 +20,12 @@ import io.paxos.model.NodeId;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reports a node's events to the log, to the application's listener and to pending leadership transfer requests. */
 public final class EventReporter {
 
-    private static final Logger LOG = LoggerFactory.getLogger(EventReporter.class);
-    private static final Logger AUDIT = LoggerFactory.getLogger("io.paxos.audit");
+    private static final Logger LOG = Loggers.of(EventReporter.class);
+    private static final Logger AUDIT = Loggers.of("io.paxos.audit");
     private static final long REPEAT_MILLIS = 5_000;
     private static final long REFUSED_REPEAT_MILLIS = 30_000;
     private static final long GAVE_WAY_REPEAT_MILLIS = 60_000;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.model.Membership;
@@ -18,7 +19,6 @@ import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLogger;
 
 /**
@@ -27,7 +27,7 @@ import org.slf4j.helpers.NOPLogger;
  */
 public final class MembershipReporter {
 
-    private static final Logger LOG = LoggerFactory.getLogger(MembershipReporter.class);
+    private static final Logger LOG = Loggers.of(MembershipReporter.class);
     private static final long REPEAT_MILLIS = 10_000;
 
     private final String node;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.work.NodeTicks;
 import java.util.ArrayList;
@@ -10,7 +11,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects that the state machine or the core hangs. A thread that hangs cannot report that itself. So the threads that
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StallDetector {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StallDetector.class);
+    private static final Logger LOG = Loggers.of(StallDetector.class);
     private static final long APPLY_MILLIS_MAX = 10_000;
     private static final long CORE_MILLIS_MAX = 2_000;
 

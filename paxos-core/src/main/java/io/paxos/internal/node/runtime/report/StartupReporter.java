@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.apply.StartupState;
 import io.paxos.internal.node.apply.store.DiskState;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs which snapshot a node restores at startup, and how long that takes. */
 public final class StartupReporter {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StartupReporter.class);
+    private static final Logger LOG = Loggers.of(StartupReporter.class);
 
     private final String node;
     private final long floor;

@@ -3,16 +3,16 @@ package io.paxos.internal.node.runtime.report;
 
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.node.runtime.NodeThreads;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Passes measurements to the application's observers without allocating. Thread-safe. */
 public final class TimingObservers {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TimingObservers.class);
+    private static final Logger LOG = Loggers.of(TimingObservers.class);
 
     /** The kinds of measurement. The API describes their namesakes. */
     public enum Measurement {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime.report;
 
+import io.paxos.internal.base.log.Loggers;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The watchers of one value. A watcher that throws is removed. Thread-safe. */
 public final class Watchers<T> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Watchers.class);
+    private static final Logger LOG = Loggers.of(Watchers.class);
 
     private final String node;
     private final CopyOnWriteArrayList<Consumer<T>> watchers = new CopyOnWriteArrayList<>();

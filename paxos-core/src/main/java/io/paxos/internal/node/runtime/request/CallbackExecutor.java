@@ -4,6 +4,7 @@ package io.paxos.internal.node.runtime.request;
 import io.paxos.internal.base.health.CallTimer;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.callback.HeapBudget;
 import io.paxos.internal.node.client.CommandOutcome;
@@ -23,7 +24,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the application's callbacks outside the protocol's threads. Thread-safe.
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CallbackExecutor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
+    private static final Logger LOG = Loggers.of(CallbackExecutor.class);
     private static final int EVENTS_MAX = 1_024;
 
     /** Maximum time that the report of a failure waits for the event before it. */
@@ -66,7 +66,7 @@ public final class CallbackExecutor {
         this.node = node;
         this.listener = listener;
         this.stop = stop;
-        Consumer<Throwable> onError = error -> stop.fail("completing a future", error);
+        Consumer<Throwable> onError = error -> stop.failInCallback("completing a future", error);
         this.completions = executor == null
                 ? threads.newDispatcher("paxos-" + node, onError)
                 : new CallbackDispatcher("paxos-" + node, executor, onError);
@@ -161,7 +161,7 @@ public final class CallbackExecutor {
             tasks.onFailure(MonitoredTask.LISTENER, thrown);
             LOG.warn("{}: NodeListener.{} threw an exception", node, name, thrown);
         } catch (Throwable error) {
-            stop.fail("NodeListener." + name, error);
+            stop.failInCallback("NodeListener." + name, error);
         } finally {
             calls.end();
         }

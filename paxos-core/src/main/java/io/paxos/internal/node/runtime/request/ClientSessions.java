@@ -2,6 +2,7 @@
 package io.paxos.internal.node.runtime.request;
 
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.NodeAddress;
@@ -28,7 +29,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the sessions of remote clients that are attached to this node, and passes their commands to the core. Results
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClientSessions {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClientSessions.class);
+    private static final Logger LOG = Loggers.of(ClientSessions.class);
 
     private final String node;
     private final ApplyWorker applyWorker;

@@ -3,6 +3,7 @@ package io.paxos.internal.node.runtime.request;
 
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.runtime.LibraryThread;
 import io.paxos.internal.node.runtime.NodeThreads;
@@ -20,7 +21,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the application's tasks while this node leads. Each task has its own thread, so it may block without delaying
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaderTasks implements StatusObserver {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderTasks.class);
+    private static final Logger LOG = Loggers.of(LeaderTasks.class);
     private static final long RETRY_MILLIS_MIN = 1_000;
     private static final long RETRY_MILLIS_MAX = 60_000;
     private static final long STOP_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);

@@ -8,6 +8,7 @@ import io.paxos.internal.node.runtime.report.CommandMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +56,8 @@ public final class OpenSubmissions {
         };
     }
 
-    public Ticket open(SubmittedCommand.Completion completion) {
-        return add(new Ticket(completion, meter.groupTimestamp()));
+    public Ticket open(byte[] command, SubmittedCommand.Completion completion) {
+        return add(new Ticket(command, completion, meter.groupTimestamp()));
     }
 
     /**
@@ -64,7 +65,7 @@ public final class OpenSubmissions {
      * that the command is not counted twice.
      */
     public Ticket openLookup(SubmittedCommand.Completion completion) {
-        return add(new Ticket(completion, LOOKUP));
+        return add(new Ticket(null, completion, LOOKUP));
     }
 
     public synchronized int size() {
@@ -114,8 +115,8 @@ public final class OpenSubmissions {
         answered.clear();
     }
 
-    /** Completes all open commands with the same outcome. */
-    public void completeAll(CommandOutcome outcome) {
+    /** Completes all open commands with the outcomes for their payloads. A lookup has no payload. */
+    public void completeAll(Function<byte @Nullable [], CommandOutcome> outcomes) {
         List<Ticket> open = new ArrayList<>();
         synchronized (this) {
             for (Ticket ticket = newest; ticket != null; ticket = ticket.older) {
@@ -123,7 +124,7 @@ public final class OpenSubmissions {
             }
         }
         for (int i = open.size() - 1; i >= 0; i--) {
-            open.get(i).complete(outcome);
+            open.get(i).complete(outcomes.apply(open.get(i).command()));
         }
     }
 
@@ -164,6 +165,7 @@ public final class OpenSubmissions {
     /** One waiting caller. As a task, the ticket delivers the outcome that an iteration has produced. */
     public final class Ticket implements SubmittedCommand.Completion, Runnable {
 
+        private byte @Nullable [] command;
         private final SubmittedCommand.Completion completion;
         private final long submittedNanos;
         private @Nullable Ticket older;
@@ -172,13 +174,20 @@ public final class OpenSubmissions {
         private @Nullable CommandOutcome answer;
         private int countedBytes;
 
-        Ticket(SubmittedCommand.Completion completion, long submittedNanos) {
+        Ticket(byte @Nullable [] command, SubmittedCommand.Completion completion, long submittedNanos) {
+            this.command = command;
             this.submittedNanos = submittedNanos;
             this.completion = completion;
         }
 
+        /** Returns null for a lookup, and after the outcome. */
+        public byte @Nullable [] command() {
+            return command;
+        }
+
         @Override
         public void complete(CommandOutcome outcome) {
+            command = null; // The callback may wait for long.
             if (iterationThread != Thread.currentThread()) {
                 if (close(this)) {
                     count(outcome);

@@ -62,9 +62,9 @@ class CallbackExecutorTest {
                 callbacks(2),
                 new CommandMeter(new NodeClock(), new TimingObservers("n1", new TaskHealth(System::nanoTime))),
                 () -> {});
-        open.open(outcome -> completed.add("a")).complete(NodeOutcomes.NO_LEADER);
-        OpenSubmissions.Ticket late = open.open(outcome -> completed.add("b"));
-        open.completeAll(NodeOutcomes.CLOSED);
+        open.open(new byte[0], outcome -> completed.add("a")).complete(NodeOutcomes.NO_LEADER);
+        OpenSubmissions.Ticket late = open.open(new byte[0], outcome -> completed.add("b"));
+        open.completeAll(command -> NodeOutcomes.CLOSED);
         late.complete(NodeOutcomes.NO_LEADER);
         assertEquals(List.of("a", "b"), completed);
     }

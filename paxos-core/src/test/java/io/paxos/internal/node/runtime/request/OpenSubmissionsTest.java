@@ -48,8 +48,11 @@ class OpenSubmissionsTest {
     }
 
     private OpenSubmissions.Ticket open(String name) {
-        return submissions.open(outcome -> events.add(
-                name + (outcome.equals(DONE) ? " done" : " closed") + (submissions.willRunCore() ? ", defers" : "")));
+        return submissions.open(
+                new byte[0],
+                outcome -> events.add(name
+                        + (outcome.equals(DONE) ? " done" : " closed")
+                        + (submissions.willRunCore() ? ", defers" : "")));
     }
 
     private void answerInOneIteration(OpenSubmissions.Ticket... tickets) {
@@ -73,7 +76,7 @@ class OpenSubmissionsTest {
     void aBlockedCallbackDoesNotKeepTheCoreFromRunning() {
         create(null);
         CountDownLatch release = new CountDownLatch(1);
-        answerInOneIteration(submissions.open(outcome -> {
+        answerInOneIteration(submissions.open(new byte[0], outcome -> {
             try {
                 release.await();
             } catch (InterruptedException never) {
@@ -105,7 +108,7 @@ class OpenSubmissionsTest {
         OpenSubmissions.Ticket last = open("d");
         answerInOneIteration(middle, last, middle);
         assertEquals(2, submissions.size());
-        submissions.completeAll(NodeOutcomes.CLOSED);
+        submissions.completeAll(command -> NodeOutcomes.CLOSED);
         middle.complete(NodeOutcomes.CLOSED);
         assertEquals(List.of("b done", "d done", "a closed", "c closed"), events);
         assertEquals(0, submissions.size());
@@ -116,7 +119,7 @@ class OpenSubmissionsTest {
         create(CallbackDispatcher.INLINE);
         submissions.beginIteration();
         open("a").complete(DONE);
-        Thread shutdown = new Thread(() -> submissions.completeAll(NodeOutcomes.CLOSED));
+        Thread shutdown = new Thread(() -> submissions.completeAll(command -> NodeOutcomes.CLOSED));
         shutdown.start();
         shutdown.join();
         submissions.endIteration();

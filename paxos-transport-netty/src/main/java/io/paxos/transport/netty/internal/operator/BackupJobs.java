@@ -6,17 +6,17 @@ import io.paxos.BackupListener;
 import io.paxos.BackupReport;
 import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
+import io.paxos.internal.base.log.Loggers;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs one consistent backup at a time on its own thread, so that it outlasts its client. Thread-safe. */
 final class BackupJobs {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LayoutService.class);
+    private static final Logger LOG = Loggers.of(LayoutService.class);
 
     private final PaxosHost<?> host;
     private @Nullable BackupJob last;

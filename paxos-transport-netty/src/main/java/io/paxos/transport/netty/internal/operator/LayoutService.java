@@ -8,6 +8,7 @@ import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.ReadLevel;
 import io.paxos.internal.base.jvm.Futures;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.model.NodeId;
@@ -22,11 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Lists and changes the hosts and groups for the clients of one host. Thread-safe; no method blocks. */
 public final class LayoutService {
-    private static final Logger LOG = LoggerFactory.getLogger(LayoutService.class);
+    private static final Logger LOG = Loggers.of(LayoutService.class);
     private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration WAIT_DEFAULT = Duration.ofSeconds(10);
     private static final long FIRST_POLL_MILLIS = 5;

@@ -6,6 +6,7 @@ import io.paxos.MembershipOutcome;
 import io.paxos.MembershipStatus;
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.facade.node.DetailedStatus;
@@ -21,12 +22,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Lists and changes the members for the clients of one node. Thread-safe; no method blocks. */
 public final class MemberService {
 
-    private static final Logger LOG = LoggerFactory.getLogger(MemberService.class);
+    private static final Logger LOG = Loggers.of(MemberService.class);
 
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
     private static final long STATUS_POLL_MILLIS = 10;

@@ -7,6 +7,7 @@ import io.paxos.GroupLayout;
 import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.RestoreReport;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.NodeId;
 import java.io.IOException;
@@ -21,11 +22,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs one restore at a time on its own thread, so that it outlasts its client. Thread-safe. */
 final class RestoreJobs {
-    private static final Logger LOG = LoggerFactory.getLogger(LayoutService.class);
+    private static final Logger LOG = Loggers.of(LayoutService.class);
 
     /** Bounds each wait for the other hosts. */
     private static final Duration HOSTS_TIMEOUT = Duration.ofSeconds(30);
