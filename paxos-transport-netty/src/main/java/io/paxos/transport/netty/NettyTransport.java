@@ -3,12 +3,7 @@ package io.paxos.transport.netty;
 
 import static io.paxos.internal.base.Checks.checkPresent;
 
-import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.NetUtil;
-import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.paxos.internal.base.PieceLender;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.MessageFrame;
@@ -22,9 +17,7 @@ import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.internal.connect.Address;
-import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.NettyVersion;
-import io.paxos.transport.netty.internal.connect.SharedLoops;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.guard.UnidentifiedConnections;
 import io.paxos.transport.netty.internal.member.Affiliation;
@@ -32,17 +25,15 @@ import io.paxos.transport.netty.internal.member.ConnectionSecurity;
 import io.paxos.transport.netty.internal.member.DuplicateNodes;
 import io.paxos.transport.netty.internal.member.FoundingCheck;
 import io.paxos.transport.netty.internal.member.HandshakeInfo;
-import io.paxos.transport.netty.internal.member.MemberPort;
 import io.paxos.transport.netty.internal.member.MemberTls;
 import io.paxos.transport.netty.internal.member.NettyExtensions;
 import io.paxos.transport.netty.internal.member.NettyTransportCounters;
 import io.paxos.transport.netty.internal.member.OutboundLink;
-import io.paxos.transport.netty.internal.member.OwnAddress;
 import io.paxos.transport.netty.internal.member.PeerDirectory;
-import io.paxos.transport.netty.internal.member.PeerLinks;
 import io.paxos.transport.netty.internal.member.PeerRegistry;
 import io.paxos.transport.netty.internal.member.PiecePool;
 import io.paxos.transport.netty.internal.member.PortClosing;
+import io.paxos.transport.netty.internal.member.RunningTransport;
 import io.paxos.transport.netty.internal.member.TlsFailures;
 import io.paxos.transport.netty.internal.member.TlsSettings;
 import io.paxos.transport.netty.internal.member.TransportContext;
@@ -56,7 +47,6 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -95,11 +85,8 @@ import org.slf4j.LoggerFactory;
  * receiver runs on an event loop, by default {@code paxos-<node>-io}, and must not block. If it throws, the transport
  * logs the error and closes the connection.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 public final class NettyTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
-
-    private static final long CLOSE_SECONDS_MAX = 3;
 
     private final TransportSettings settings;
     private final TlsFailures tlsFailures;
@@ -111,22 +98,11 @@ public final class NettyTransport implements Transport {
     private volatile boolean joining;
     private volatile boolean carriesGroups;
     private volatile List<Peer> members = List.of();
-    private volatile Optional<String> addressProblem = Optional.empty();
     private volatile FoundingId founding = FoundingId.NONE;
     private volatile boolean isOnlyVoter;
     private volatile @Nullable TlsMark mark;
     private volatile boolean closed;
-    private volatile @Nullable Running running;
-
-    /** The resources of a started transport. */
-    private record Running(
-            TransportContext local,
-            PeerLinks links,
-            Channel server,
-            ChannelGroup acceptedChannels,
-            EventLoopGroup group,
-            EventLoopGroup publicGroup,
-            @Nullable PortClosing closing) {}
+    private volatile @Nullable RunningTransport running;
 
     NettyTransport(TransportSettings settings) {
         this.settings = settings;
@@ -149,105 +125,31 @@ public final class NettyTransport implements Transport {
         if (closed || !started.compareAndSet(false, true)) {
             throw new IllegalStateException("this transport was started or closed before: " + this);
         }
-        NodeId node = self.self().node();
-        TransportContext local = newContext(self, receiver);
-        EventLoopGroup sharedGroup = settings.eventLoopGroup();
-        EventLoopGroup group = sharedGroup != null
-                ? sharedGroup
-                : EventLoops.newGroup(
-                        settings.limits().ioThreads(),
-                        "paxos-" + node + "-io",
-                        settings.sockets().ioHandlers());
-        PeerLinks links = new PeerLinks(local, group);
-        ChannelGroup accepted = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
-        OwnAddress own;
-        Channel server;
+        RunningTransport current;
         try {
-            if (local.tls() != null) {
-                local.tls().start();
-            }
-            own = settings.ownAddress(node);
-            server = MemberPort.bind(own.select(), local, group, accepted, links, tlsFailures);
-            requireClosed(server);
+            current = new RunningTransport(settings, newContext(self, receiver), tlsFailures, mark);
         } catch (Throwable failed) {
             closed = true;
-            shutDown(local, group, links);
             throw failed;
         }
-        int port = ((InetSocketAddress) server.localAddress()).getPort();
-        local.directory().advertise(settings.advertisedAddress(node, port));
-        PortClosing closing = beginClosing(local, links, accepted);
-        Running current = new Running(local, links, server, accepted, group, publicGroupFor(group, node), closing);
         running = current;
         if (closed) {
-            release(current);
+            current.close();
             return;
         }
-        reportAddress(node, own, (InetSocketAddress) server.localAddress());
         applyFounding();
         applyMembers();
-        server.config().setAutoRead(true);
-    }
-
-    /** Decides by the bound address, because a name can change its meaning. The port has accepted nothing yet. */
-    private void requireClosed(Channel server) {
-        try {
-            settings.requireClosed(((InetSocketAddress) server.localAddress()).getAddress());
-        } catch (IllegalArgumentException open) {
-            server.close();
-            throw open;
-        }
-    }
-
-    private void reportAddress(NodeId node, OwnAddress own, InetSocketAddress bound) {
-        LOG.info(
-                "{}: listening for members on {}",
-                node,
-                new Address(NetUtil.toAddressString(bound.getAddress()), bound.getPort()));
-        addressProblem = own.problemOf(bound.getAddress());
-        addressProblem.ifPresent(problem -> LOG.warn("{}: {}", node, problem));
-    }
-
-    /** Returns whether the port demands TLS from its start, and records that in the directory. */
-    private boolean settleMark() throws IOException {
-        TlsSettings tls = settings.tls();
-        TlsMark known = mark;
-        boolean isRequired = tls != null
-                && tls.chosenMode() != TlsMode.OPTIONAL
-                && !(tls.insistsOnSecret() && known != null && known.mayHavePlainMembers());
-        if (known != null && isRequired) {
-            known.store();
-        } else if (known != null && settings.chosenMode() == TlsMode.OFF) {
-            known.remove(); // A later return to the secret then needs no downtime.
-        }
-        return isRequired;
-    }
-
-    private @Nullable PortClosing beginClosing(TransportContext local, PeerLinks links, ChannelGroup accepted) {
-        MemberTls tls = local.tls();
-        TlsMark known = mark;
-        if (tls == null || tls.isRequired() || settings.chosenMode() != null || known == null) {
-            return null;
-        }
-        PortClosing closing = new PortClosing(local, links, accepted, known);
-        tls.repeatUntil(closing::advance);
-        return closing;
+        current.accept();
     }
 
     private synchronized void applyFounding() {
-        Running current = running;
+        RunningTransport current = running;
         TlsSettings tls = settings.tls();
         if (current != null) {
             current.local()
                     .directory()
                     .affiliate(new Affiliation(founding, isOnlyVoter, tls != null && tls.insistsOnSecret()));
         }
-    }
-
-    private EventLoopGroup publicGroupFor(EventLoopGroup group, NodeId node) {
-        return settings.selectedEpoll()
-                ? new SharedLoops(group, settings.limits().ioThreads(), "paxos-" + node + "-nio")
-                : Objects.requireNonNullElse(settings.givenGroup(), group);
     }
 
     private TransportContext newContext(Introduction self, Receiver receiver) throws IOException {
@@ -258,7 +160,7 @@ public final class NettyTransport implements Transport {
                 HandshakeInfo.of(self, new SecureRandom().nextLong(), NodeId.NONE, settings.carriedBytesMax());
         HandshakeInfo greeting = carriesGroups ? ofNode.asHost() : ofNode;
         TlsSettings tls = settings.tls();
-        boolean requiresTls = settleMark();
+        boolean requiresTls = PortClosing.isClosedFromStart(settings, mark);
         return new TransportContext(
                 greeting,
                 new UntilClosed(receiver, () -> closed),
@@ -299,7 +201,7 @@ public final class NettyTransport implements Transport {
     }
 
     private synchronized void applyMembers() {
-        Running current = running;
+        RunningTransport current = running;
         if (current != null) {
             current.links().update(members);
         }
@@ -317,7 +219,7 @@ public final class NettyTransport implements Transport {
 
     @Override
     public void flush() {
-        Running current = running;
+        RunningTransport current = running;
         if (current != null) {
             current.links().flush();
         }
@@ -336,7 +238,7 @@ public final class NettyTransport implements Transport {
 
     @Override
     public boolean dropsLargeFrames() {
-        Running current = running;
+        RunningTransport current = running;
         return current != null && !current.links().sizeProblems().isEmpty();
     }
 
@@ -369,24 +271,24 @@ public final class NettyTransport implements Transport {
 
     @Override
     public Set<NodeId> backloggedPeers() {
-        Running current = running;
+        RunningTransport current = running;
         return current == null || closed ? Set.of() : current.local().registry().backloggedPeers();
     }
 
     @Override
     public Map<NodeId, Duration> congestedPeers() {
-        Running current = running;
+        RunningTransport current = running;
         return current == null || closed ? Map.of() : current.links().congestedPeers();
     }
 
     private @Nullable OutboundLink linkTo(NodeId peer) {
-        Running current = running;
+        RunningTransport current = running;
         return current == null || closed ? null : current.links().get(peer);
     }
 
     /** Returns the TLS mode in effect. It is {@code OPTIONAL} while a plain cluster moves to the secret. */
     public TlsMode tlsMode() {
-        Running current = running;
+        RunningTransport current = running;
         MemberTls started = current == null ? null : current.local().tls();
         if (started != null) {
             return started.isRequired() ? TlsMode.REQUIRED : TlsMode.OPTIONAL;
@@ -398,8 +300,8 @@ public final class NettyTransport implements Transport {
 
     /** Returns the listening address with the actual port, or null before the start. */
     public @Nullable InetSocketAddress localAddress() {
-        Running current = running;
-        return current == null ? null : (InetSocketAddress) current.server().localAddress();
+        RunningTransport current = running;
+        return current == null ? null : current.address();
     }
 
     @Override
@@ -410,35 +312,9 @@ public final class NettyTransport implements Transport {
     @Override
     public void close() {
         closed = true;
-        Running current = running;
+        RunningTransport current = running;
         if (current != null) {
-            release(current);
-        }
-    }
-
-    private void release(Running current) {
-        current.server().close();
-        current.acceptedChannels().close();
-        shutDown(current.local(), current.group(), current.links());
-        if (current.publicGroup() instanceof SharedLoops nioLoops && settings.selectedEpoll()) {
-            EventLoops.shutDown(nioLoops, CLOSE_SECONDS_MAX);
-        }
-        if (settings.eventLoopGroup() != null && !EventLoops.isOnLoopOf(current.group())) {
-            // The application's event loops continue, so wait for the sockets themselves.
-            EventLoops.awaitClosed(List.of(current.server()), CLOSE_SECONDS_MAX);
-            EventLoops.awaitClosed(current.acceptedChannels(), CLOSE_SECONDS_MAX);
-            EventLoops.awaitSelect(current.server(), CLOSE_SECONDS_MAX);
-        }
-    }
-
-    /** Stops the transport's own threads. Waits for its event loops to end, unless the caller runs on one of them. */
-    private void shutDown(TransportContext local, EventLoopGroup group, PeerLinks links) {
-        links.close();
-        if (local.tls() != null) {
-            local.tls().close();
-        }
-        if (settings.eventLoopGroup() == null) {
-            EventLoops.shutDown(group, CLOSE_SECONDS_MAX);
+            current.close();
         }
     }
 
@@ -466,7 +342,7 @@ public final class NettyTransport implements Transport {
 
         @Override
         public void addressHints(Map<NodeId, String> addresses) {
-            Running current = running;
+            RunningTransport current = running;
             if (current != null) {
                 current.links().updateHints(addresses);
             }
@@ -509,7 +385,7 @@ public final class NettyTransport implements Transport {
 
         @Override
         public Optional<String> advertisedAddress() {
-            Running current = running;
+            RunningTransport current = running;
             if (current == null) {
                 return Optional.empty();
             }
@@ -536,36 +412,20 @@ public final class NettyTransport implements Transport {
 
         @Override
         public Optional<Instant> certificateExpiry() {
-            Running current = running;
+            RunningTransport current = running;
             return Optional.ofNullable(current == null ? null : current.local().tls())
                     .flatMap(MemberTls::certificateExpiry);
         }
 
         @Override
         public List<String> problems() {
-            Running current = running;
-            if (current == null || closed) {
-                return List.of();
-            }
-            MemberTls tls = current.local().tls();
-            List<String> problems = new ArrayList<>(tls == null ? List.of() : tls.problems());
-            problems.addAll(tlsFailures.problems(current.local().directory().activePeers().stream()
-                    .filter(peer -> !isReachable(peer))
-                    .toList()));
-            if (current.acceptedChannels().isEmpty()) { // A connection shows that the peers run on this machine.
-                addressProblem.ifPresent(problems::add);
-            }
-            problems.addAll(current.links().sizeProblems());
-            problems.addAll(current.local().duplicates().problems());
-            problems.addAll(current.local().foundings().problems());
-            problems.addAll(
-                    current.closing() == null ? List.of() : current.closing().problems());
-            return problems;
+            RunningTransport current = running;
+            return current == null || closed ? List.of() : current.problems();
         }
 
         @Override
         public Set<RestartHazard> restartHazards() {
-            Running current = running;
+            RunningTransport current = running;
             MemberTls tls = current == null || closed ? null : current.local().tls();
             return tls == null ? Set.of() : tls.restartHazards();
         }
@@ -582,7 +442,7 @@ public final class NettyTransport implements Transport {
 
         @Override
         public ConnectionSecurity security(NodeId peer) {
-            Running current = running;
+            RunningTransport current = running;
             return current == null || closed
                     ? ConnectionSecurity.NOT_CONNECTED
                     : current.links().security(peer);

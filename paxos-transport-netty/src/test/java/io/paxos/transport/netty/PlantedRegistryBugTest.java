@@ -4,6 +4,8 @@ package io.paxos.transport.netty;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.PlantedBug;
+import io.paxos.transport.netty.internal.member.FoundingCheck;
+import io.paxos.transport.netty.internal.member.FoundingCheckTest;
 import io.paxos.transport.netty.internal.member.PeerRegistry;
 import io.paxos.transport.netty.internal.member.PeerRegistryTest;
 import java.nio.file.Path;
@@ -11,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles {@link PeerRegistry} with a bug that lets any incarnation displace a connected member. */
+/** Compiles the classes that admit peers with a bug each, and shows that a test finds it. */
 @Tag("planted")
 class PlantedRegistryBugTest {
 
@@ -20,6 +22,20 @@ class PlantedRegistryBugTest {
         String failure = new PlantedBug(
                         PeerRegistry.class, "known.isAlive() && !directory.isVoter(hello.self())", "false")
                 .failureOf(PeerRegistryTest.class, "anotherIncarnationIsAdmittedOnceTheOlderConnectionIsDead", output);
+        assertTrue(failure.contains("AssertionFailedError"), failure);
+    }
+
+    @Test
+    void joiningAnyClusterThatConnectsIsCaught(@TempDir Path output) throws Exception {
+        String failure = new PlantedBug(FoundingCheck.class, "!isConfirmed(hello)", "false")
+                .failureOf(FoundingCheckTest.class, "aNewNodeAdmitsOnlyAClusterThatItHasReached", output);
+        assertTrue(failure.contains("AssertionFailedError"), failure);
+    }
+
+    @Test
+    void admittingAnotherFoundingIsCaught(@TempDir Path output) throws Exception {
+        String failure = new PlantedBug(FoundingCheck.class, "own.excludes(theirs)", "false")
+                .failureOf(FoundingCheckTest.class, "twoFoundingsRefuseEachOtherUnlessOneHasASingleVoter", output);
         assertTrue(failure.contains("AssertionFailedError"), failure);
     }
 }

@@ -152,6 +152,10 @@ public final class MemberTls {
         isRequired = true;
     }
 
+    boolean insistsOnSecret() {
+        return settings.insistsOnSecret();
+    }
+
     boolean usesSecret() {
         return settings.secret() != null;
     }
@@ -169,7 +173,7 @@ public final class MemberTls {
 
     /** Repeats the step on the thread that reads the files, until it returns true. */
     @SuppressWarnings("FutureReturnValueIgnored") // the step reports its failures, and close cancels it
-    public void repeatUntil(BooleanSupplier step) {
+    void repeatUntil(BooleanSupplier step) {
         try {
             reloads.schedule(
                     () -> {

@@ -5,10 +5,10 @@ import io.netty.channel.group.ChannelGroup;
 import io.paxos.internal.transport.TlsMark;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>An earlier connection does not count. Suppose that B gets the secret and is rolled back, and then C gets it. A has
  * seen both with TLS, but must still admit B.
  *
- * <p>One thread calls {@link #advance}. Any thread may call {@link #problems}.
+ * <p>The thread that reloads the secret takes the steps. Any thread may call {@link #problems}.
  */
 public final class PortClosing {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
@@ -34,16 +34,46 @@ public final class PortClosing {
     private final TlsMark mark;
     private volatile @Nullable String markFailure;
 
-    public PortClosing(TransportContext local, PeerLinks links, ChannelGroup accepted, TlsMark mark) {
+    private PortClosing(TransportContext local, MemberTls tls, PeerLinks links, ChannelGroup accepted, TlsMark mark) {
         this.local = local;
-        this.tls = Objects.requireNonNull(local.tls());
+        this.tls = tls;
         this.links = links;
         this.accepted = accepted;
         this.mark = mark;
     }
 
+    /**
+     * Returns whether the port demands TLS from its start, and records that in the directory.
+     *
+     * @param mark null if no node has provided its directory. A port with a secret is then closed at once
+     */
+    public static boolean isClosedFromStart(TransportSettings settings, @Nullable TlsMark mark) throws IOException {
+        TlsSettings tls = settings.tls();
+        boolean isClosed = tls != null
+                && tls.chosenMode() != TlsMode.OPTIONAL
+                && !(tls.insistsOnSecret() && mark != null && mark.mayHavePlainMembers());
+        if (mark != null && isClosed) {
+            mark.store();
+        } else if (mark != null && settings.chosenMode() == TlsMode.OFF) {
+            mark.remove(); // A later return to the secret then needs no downtime.
+        }
+        return isClosed;
+    }
+
+    /** Returns null if the port is closed already, or a setting keeps it open. */
+    static @Nullable PortClosing beginIfOpen(
+            TransportContext local, PeerLinks links, ChannelGroup accepted, @Nullable TlsMark mark) {
+        MemberTls tls = local.tls();
+        if (tls == null || tls.isRequired() || !tls.insistsOnSecret() || mark == null) {
+            return null;
+        }
+        PortClosing closing = new PortClosing(local, tls, links, accepted, mark);
+        tls.repeatUntil(closing::advance);
+        return closing;
+    }
+
     /** Takes the next step if it is due. Returns true at the end. May block. */
-    public boolean advance() {
+    private boolean advance() {
         if (!tls.isRequired()) {
             if (local.directory().otherMembers() == null || !awaitedMembers().isEmpty()) {
                 return false;
@@ -74,7 +104,7 @@ public final class PortClosing {
                         .toList();
     }
 
-    public List<String> problems() {
+    List<String> problems() {
         String failure = markFailure;
         if (failure != null) {
             return List.of(
