@@ -438,7 +438,8 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
 
     /** A small state is encoded at once, so that not even the first step that modifies it can change the snapshot. */
     private Snapshot capture(@Nullable Function<? super S, byte[]> oldFormat) {
-        byte[] encoded = oldFormat == null && recent.hasCopy() ? bytes.encode(state) : null;
+        boolean isSmall = recent.hasCopy() && bytes.isSmall(state); // It may have grown since the copy.
+        byte[] encoded = oldFormat == null && isSmall ? bytes.encode(state) : null;
         return encoded == null
                 ? snapshots.capture(copyIfModified(state), oldFormat)
                 : snapshots.capture(state, unused -> encoded.clone());
