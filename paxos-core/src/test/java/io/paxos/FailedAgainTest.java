@@ -86,8 +86,8 @@ class FailedAgainTest {
 
             var second = send(node, "worse");
 
-            String reason = node.awaitEnd().reason();
-            assertTrue(reason.contains("cannot handle worse"), reason);
+            assertEquals(
+                    "cannot handle worse", node.awaitEnd().cause().orElseThrow().getMessage());
             assertInstanceOf(Outcome.Unknown.class, first.join());
             assertInstanceOf(Outcome.Unknown.class, second.join());
         }

@@ -56,10 +56,6 @@ public record AdminClient(ServerAddress server, ServerLogin login, int timeoutMi
         return new AdminClient(addresses.get(0), login, timeoutMillis);
     }
 
-    static AdminClient of(String server, int timeoutMillis) {
-        return of(server, ServerLogin.NONE, timeoutMillis);
-    }
-
     /** Reads a path. */
     public AdminReply get(String path) throws IOException {
         HttpURLConnection connection = open(path);

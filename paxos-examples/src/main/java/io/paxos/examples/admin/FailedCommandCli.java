@@ -13,6 +13,8 @@ import io.paxos.examples.cli.HelpOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.login.SecretText;
+import io.paxos.examples.login.ServerLogin;
+import io.paxos.examples.login.TrustOptions;
 import io.paxos.internal.host.agent.ReplicaDirectory;
 import io.paxos.internal.host.runtime.FileHostStorage;
 import io.paxos.internal.storage.FileStorage;
@@ -41,7 +43,11 @@ import picocli.CommandLine.ScopeType;
         name = "command",
         description =
                 "Shows or skips a command at which the state machine has thrown. See docs/one-log/failed-commands.md.",
-        footer = {"", "Example:", "  paxos-kv command skip 5:0 0ba972b8 --server http://10.0.0.1:8001"})
+        footer = {
+            "",
+            "Example:",
+            "  paxos-kv command skip 5:0 0ba972b8 --server https://10.0.0.1:8001 --trust cluster.public"
+        })
 public final class FailedCommandCli extends Subcommand {
     private static final int TIMEOUT_MILLIS = 60_000;
 
@@ -55,6 +61,9 @@ public final class FailedCommandCli extends Subcommand {
 
     @Mixin
     SecretOption secret = new SecretOption();
+
+    @Mixin
+    TrustOptions trust = new TrustOptions();
 
     @Command(description = "Prints the failed command, or that of each group. Exits with 1 if there is none.")
     int show(
@@ -122,7 +131,7 @@ public final class FailedCommandCli extends Subcommand {
         AdminReply reply;
         try {
             reply = post("/skip", request);
-        } catch (ConnectException notSent) {
+        } catch (ConnectException | ServerLogin.NotAdmittedException notSent) {
             throw notSent;
         } catch (IOException unanswered) {
             reply = new AdminReply(false, "UNKNOWN the outcome is unknown: " + unanswered.getMessage());
@@ -141,7 +150,7 @@ public final class FailedCommandCli extends Subcommand {
     }
 
     private AdminReply post(String path, String body) throws IOException {
-        AdminClient client = AdminClient.of(server, TIMEOUT_MILLIS);
+        AdminClient client = AdminClient.of(server, readFlags(trust::read), TIMEOUT_MILLIS);
         try {
             return client.post(path, body, readFlags(secret::value));
         } catch (ConnectException | UnknownHostException notSent) {
