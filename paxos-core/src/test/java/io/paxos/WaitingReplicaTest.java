@@ -203,7 +203,7 @@ class WaitingReplicaTest {
         NodeListener listener = new NodeListener() {
             @Override
             public void failed(String reason, Throwable cause) {
-                reported.complete(reason);
+                reported.complete(reason + " | " + cause.getMessage());
             }
         };
         try (var cluster = oneHost(MEMORY::faulty)) {
@@ -211,7 +211,7 @@ class WaitingReplicaTest {
             host.awaitReady(TIMEOUT);
             var unused = host.log(1).execute(BAD);
 
-            assertTrue(reported.join().contains("cannot handle bad"));
+            assertTrue(reported.join().matches(".*: java.lang.ArithmeticException\\. .* \\| cannot handle bad"), reported::join);
             String reason = awaitFailure(host, " --group 1`");
             assertTrue(reason.endsWith("Fix the cause and restart n1"), reason);
         }
