@@ -102,9 +102,9 @@ public final class PaxosClientBuilder {
     }
 
     /**
-     * Enables TLS, and trusts the nodes that have the cluster's secret. The client checks no host name. It sends nothing
-     * to any other server, not even its {@link #login}. If no node has the secret, calls fail at once, as after a
-     * refused login. This replaces an earlier call of {@link #tls}.
+     * Enables TLS, and trusts the nodes that have the cluster's secret. The client checks no host name. It sends
+     * nothing to any other server, not even its {@link #login}. If no node has the secret, calls fail at once, as after
+     * a refused login. This replaces an earlier call of {@link #tls}.
      *
      * @param publicPart the output of {@code paxos-kv secret --public FILE}, which need not be kept secret. While the
      *     secret is replaced, it has several entries
@@ -158,8 +158,8 @@ public final class PaxosClientBuilder {
 
     /**
      * Logs in on every connection. Without {@link #trust} or {@link #tls}, the password travels in clear text. A node
-     * without a {@linkplain NettyClientEndpointBuilder#guard guard} refuses the client. By default, the client is the user
-     * {@code default}.
+     * without a {@linkplain NettyClientEndpointBuilder#guard guard} refuses the client. By default, the client is the
+     * user {@code default}.
      *
      * <p>While all nodes refuse the login, calls fail at once, and watches end. The client keeps trying to connect.
      * Commands that the login does not allow are refused as {@code INVALID}.

@@ -5,7 +5,7 @@ import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.transport.netty.CredentialSource;
 import io.paxos.transport.netty.internal.connect.FailureText;
-import io.paxos.transport.netty.internal.tls.TlsOptions;
+import io.paxos.transport.netty.internal.tls.TlsRestriction;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -66,8 +66,8 @@ record BundleContent(String origin, SslBundle bundle) {
         }
     }
 
-    TlsOptions options() {
-        return new TlsOptions(
+    TlsRestriction options() {
+        return new TlsRestriction(
                 "the options of " + origin,
                 listOf(bundle.getOptions().getEnabledProtocols()),
                 listOf(bundle.getOptions().getCiphers()));
@@ -138,7 +138,7 @@ record BundleContent(String origin, SslBundle bundle) {
 
     private String emptyTruststore() {
         return origin + " has a truststore, but Java finds no trusted certificate in it; check its truststore.password."
-                + " Create the file with `keytool -importcert`, because Java ignores what `openssl pkcs12 -nokeys` adds";
+                + " Create the file with `keytool -importcert`. Java ignores the output of `openssl pkcs12 -nokeys`";
     }
 
     /** Spring wraps the reason, such as a wrong password, in exceptions that name only the store. */

@@ -3,7 +3,7 @@ package io.paxos.transport.netty.spring;
 
 import io.paxos.transport.netty.CredentialSource;
 import io.paxos.transport.netty.internal.connect.FailureText;
-import io.paxos.transport.netty.internal.tls.TlsOptions;
+import io.paxos.transport.netty.internal.tls.TlsRestriction;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -19,7 +19,7 @@ import org.springframework.boot.ssl.SslBundles;
  * @param isForMembers whether the port checks the certificate of the other end, and uses only TLS 1.3
  */
 record BundleSource(SslBundles bundles, String name, boolean isForMembers)
-        implements CredentialSource, TlsOptions.Source {
+        implements CredentialSource, TlsRestriction.Source {
     /** @throws IllegalArgumentException if the application has no such bundle */
     static BundleSource of(BeanFactory beans, String name, boolean isForMembers) {
         SslBundles bundles = beans.getBeanProvider(SslBundles.class).getIfAvailable(DefaultSslBundleRegistry::new);
@@ -52,8 +52,8 @@ record BundleSource(SslBundles bundles, String name, boolean isForMembers)
     }
 
     @Override
-    public TlsOptions options() throws IOException {
-        TlsOptions options = content().options();
+    public TlsRestriction options() throws IOException {
+        TlsRestriction options = content().options();
         if (isForMembers) {
             options.requireTls13();
         }

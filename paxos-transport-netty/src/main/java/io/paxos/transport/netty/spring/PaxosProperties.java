@@ -135,7 +135,7 @@ final class PaxosProperties {
         return find(name, type, use).orElseThrow(() -> missing(name));
     }
 
-    /** Keeps the white space. A path without it could name another, empty directory, so the node refuses such a path. */
+    /** Keeps the white space, which the node refuses. Without it, the path could name another, empty directory. */
     Path requireDirectory() {
         return require(
                 "directory",

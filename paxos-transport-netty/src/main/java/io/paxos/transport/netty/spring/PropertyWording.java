@@ -43,7 +43,8 @@ final class PropertyWording {
 
     /** The names that are no English words, and so can be replaced wherever they appear. */
     private static final Pattern NAME = Pattern.compile(
-            "\\b(secretFile|tlsMode|submitTimeout|electionTimeout|onFailedCommand|automaticReleaseMax)\\b(\\(min, max\\))?");
+            "\\b(secretFile|tlsMode|submitTimeout|electionTimeout|onFailedCommand|automaticReleaseMax)\\b"
+                    + "(\\(min, max\\))?");
 
     private static final Pattern SUBJECT = Pattern.compile("^([a-zA-Z]+)(?: host| port| n\\d+)*: ");
 

@@ -120,11 +120,12 @@ class SpringBundleTest extends SpringFixture {
         bundles.updateBundle("web", trusting(home.resolve("missing.crt").toUri().toString()));
 
         try (var cluster = TestCluster.of(1, Accounts::new);
-                var unused = NettyClientEndpoint.on("127.0.0.1", port)
+                var endpoint = NettyClientEndpoint.on("127.0.0.1", port)
                         .gateway(cluster.leader().clients())
                         .tls(home.resolve("node.crt"), home.resolve("node.key"))
                         .start()) {
             assertEquals(5, deposit(context.getBean(PaxosClient.class)));
+            assertEquals(1, endpoint.connections());
         }
     }
 

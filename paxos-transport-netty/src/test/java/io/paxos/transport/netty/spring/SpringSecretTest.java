@@ -98,9 +98,10 @@ class SpringSecretTest extends SpringFixture {
 
         assertEquals(
                 "paxos.client-host: other machines can reach the client port, so it needs TLS and logins. Create a"
-                        + " secret with `paxos-kv secret --out cluster.secret`, and set paxos.secret-file on every node."
-                        + " Or set paxos.client-tls-bundle. Declare one bean of the type ClientGuard, which checks the"
-                        + " logins. If the network protects the port, set paxos.client-open-to-all=true instead",
+                        + " secret with `paxos-kv secret --out cluster.secret`, and set paxos.secret-file on every"
+                        + " node. Or set paxos.client-tls-bundle. Declare one bean of the type ClientGuard, which"
+                        + " checks the logins. If the network protects the port, set paxos.client-open-to-all=true"
+                        + " instead",
                 refusal());
     }
 

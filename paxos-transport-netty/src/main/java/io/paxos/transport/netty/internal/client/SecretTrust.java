@@ -15,10 +15,9 @@ import javax.net.ssl.SSLEngine;
  * can sign a certificate with the secret. Thread-safe.
  */
 public final class SecretTrust implements TlsFactory {
-    static final String OTHER_SECRET =
-            "the node's certificate is not from the secret that this client trusts; check the"
-                    + " address, and compare the client's public part with `paxos-kv secret --public FILE`. A port with a"
-                    + " certificate of its own needs that CA instead";
+    static final String OTHER_SECRET = "the node's certificate is not from the secret that this client trusts;"
+            + " check the address, and compare the client's public part with `paxos-kv secret --public FILE`."
+            + " A port with a certificate of its own needs that CA instead";
 
     static final String PORT_HINT =
             "check that this is the port for PaxosClient, and that the node has the secret of the cluster";
@@ -29,7 +28,7 @@ public final class SecretTrust implements TlsFactory {
         this.engines = engines;
     }
 
-    /** @param origin begins the message of a failure */
+    /** Trusts a fixed public part. The message of a failure begins with the origin. */
     public static SecretTrust ofText(String origin, String publicPart) throws IOException {
         return new SecretTrust(anyHost(CaFileTls.trusting(origin, ClusterSecret.parsePublicPart(origin, publicPart))));
     }

@@ -46,7 +46,11 @@ public final class EndpointAccess implements EndpointStatus {
     /** Whether the guard has admitted a client without a credential since its users last changed. */
     private volatile boolean guardAdmitsAll;
 
-    /** @param isLoopback of the bound address. The address of a peer proves nothing, because it may be a proxy */
+    /**
+     * Creates the rules of one port.
+     *
+     * @param isLoopback of the bound address. The address of a peer proves nothing, because it may be a proxy
+     */
     public EndpointAccess(boolean isLoopback, Encryption encryption, Opening opening, boolean hasGuard) {
         this.isLoopback = isLoopback;
         this.encryption = encryption;
@@ -54,7 +58,11 @@ public final class EndpointAccess implements EndpointStatus {
         this.hasGuard = hasGuard;
     }
 
-    /** @throws InvalidSettingException if the port would be open by accident; it names {@code secret} and {@code guard} */
+    /**
+     * Refuses a port that would be open by accident.
+     *
+     * @throws InvalidSettingException with the missing settings: {@code secret} for TLS, and {@code guard} for logins
+     */
     public void requireClosedOrChosen(Address bind) {
         if (isLoopback || opening == Opening.ALL) {
             return;

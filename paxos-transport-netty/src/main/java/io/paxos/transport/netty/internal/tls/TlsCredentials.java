@@ -51,7 +51,7 @@ public record TlsCredentials(
             CaTrust trust = new CaTrust(cas, clock);
             X509Certificate firstToExpire = CertificateChains.firstToExpire(chain, cas);
             SSLContext context = newContext(key, chain, trust);
-            if (source instanceof TlsOptions.Source limited) {
+            if (source instanceof TlsRestriction.Source limited) {
                 context = limited.options().restrict(context);
             }
             return new TlsCredentials(source, chain, cas, firstToExpire, trust, context);

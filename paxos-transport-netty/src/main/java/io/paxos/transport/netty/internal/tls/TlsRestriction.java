@@ -13,20 +13,20 @@ import javax.net.ssl.SSLContext;
  *
  * @param origin begins the message of a failure
  */
-public record TlsOptions(String origin, List<String> protocols, List<String> ciphers) {
+public record TlsRestriction(String origin, List<String> protocols, List<String> ciphers) {
     private static final String TLS_13 = "TLSv1.3";
     private static final List<String> PROTOCOLS = List.of(TLS_13, "TLSv1.2");
 
     /** A source of credentials that also has options. */
     public interface Source {
-        TlsOptions options() throws IOException;
+        TlsRestriction options() throws IOException;
     }
 
-    /** @throws IOException if the options leave nothing for TLS 1.3 */
+    /** Fails if the options leave nothing for TLS 1.3. */
     public void requireTls13() throws IOException {
         checkIo(
                 allowedProtocols().contains(TLS_13)
-                        && (ciphers.isEmpty() || ciphers.stream().anyMatch(TlsOptions::isOfTls13)),
+                        && (ciphers.isEmpty() || ciphers.stream().anyMatch(TlsRestriction::isOfTls13)),
                 origin + " exclude TLS 1.3, which the members use; allow TLSv1.3, and a cipher such as"
                         + " TLS_AES_128_GCM_SHA256");
     }
