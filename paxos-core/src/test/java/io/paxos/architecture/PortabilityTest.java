@@ -38,7 +38,6 @@ class PortabilityTest {
                 }
             }
         }
-        // The transport's module cannot read the storage layer. A failure to write a certificate stops no node.
-        assertEquals(Set.of("DevelopmentCa.java"), users, "use FileStorage, FileTree or PortableFiles");
+        assertEquals(Set.of(), users, "use FileStorage, FileTree or PortableFiles");
     }
 }

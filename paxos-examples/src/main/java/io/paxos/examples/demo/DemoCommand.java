@@ -12,13 +12,14 @@ import io.paxos.examples.kv.KvStoreOptions;
 import io.paxos.examples.kv.Main;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.kv.resp.RespProbe;
+import io.paxos.examples.login.SecretText;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.model.NodeId;
-import io.paxos.transport.netty.TlsFiles;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.report.InfoParser;
-import io.paxos.transport.netty.internal.tls.DevelopmentCa;
+import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,7 +62,7 @@ public final class DemoCommand implements Callable<Integer> {
     /** With more hosts than replicas, no host has all keys, and clients are redirected. */
     private static final int HOSTS_DEFAULT = 4;
 
-    private static final String CERTIFICATES = "demo-certificates";
+    private static final String SECRET_FILE = "demo.secret";
 
     /**
      * How long the demo waits for its own shutdown before it reports that a node has exited. Ctrl-C signals the nodes
@@ -98,8 +99,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Option(
             names = "--tls",
-            description = "Connect the nodes with mutual TLS. Each start creates new certificates in DIR/"
-                    + CERTIFICATES + ".")
+            description = "Connect the nodes with mutual TLS, by the secret in DIR/" + SECRET_FILE + ".")
     private boolean tls;
 
     @Option(names = "--store", paramLabel = "KIND")
@@ -216,11 +216,16 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private List<DemoNode> prepareNodes(ClusterOption cluster, Path home) throws IOException {
-        DevelopmentCa ca = tls ? DevelopmentCa.create() : null;
+        Path secret = home.resolve(SECRET_FILE);
+        if (tls && !Files.exists(secret)) {
+            SecretText.create(secret, ClusterSecret.generate() + "\n", "start only one demo in this directory");
+        }
         List<DemoNode> members = new ArrayList<>();
         for (NodeId id : cluster.voters()) {
-            TlsFiles files = ca == null ? null : ca.issue(home.resolve(CERTIFICATES), DemoNode.CLUSTER_NAME, id);
             List<String> options = new ArrayList<>(protocol.arguments());
+            if (tls) {
+                options.addAll(List.of("--cluster-secret-file", secret.toString()));
+            }
             if (groups != null) {
                 options.addAll(List.of("--groups", groups.toString(), "--replicas", nodes < 3 ? "1" : "3"));
             }
@@ -230,7 +235,7 @@ public final class DemoCommand implements Callable<Integer> {
             if (adminPorts.containsKey(id)) {
                 options.addAll(List.of("--admin-port", String.valueOf(adminPorts.get(id))));
             }
-            members.add(new DemoNode(id.toString(), cluster, options, home, portOf(id), files));
+            members.add(new DemoNode(id.toString(), cluster, options, home, portOf(id)));
         }
         return members;
     }
@@ -266,7 +271,7 @@ public final class DemoCommand implements Callable<Integer> {
                 "%s running. Data and logs are in %s and stay there.%n",
                 nodes == 1 ? "1 node is" : nodes + " nodes are", home);
         if (tls) {
-            print("The nodes use mutual TLS, with the certificates in %s. Clients use plain TCP.%n", CERTIFICATES);
+            print("The nodes use mutual TLS, with the secret in %s. Clients may use plain TCP.%n", SECRET_FILE);
         }
         print("%n");
         DemoNode example = groups == null ? suggestForOneLog(members, leader) : suggestForGroups(members);

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of a demo. It holds a data directory and a log file for each node, and the certificates.
+ * The directory of a demo. It holds a data directory and a log file for each node, and the secret.
  *
  * @param created the directories that this demo created
  */

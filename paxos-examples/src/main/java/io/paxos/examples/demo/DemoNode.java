@@ -9,7 +9,6 @@ import io.paxos.examples.cli.ThisProgram;
 import io.paxos.examples.kv.OptionVariables;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.model.ClusterId;
-import io.paxos.transport.netty.TlsFiles;
 import io.paxos.transport.netty.internal.report.InfoParser;
 import io.paxos.transport.netty.internal.tls.SecretSource;
 import java.io.IOException;
@@ -47,9 +46,8 @@ final class DemoNode {
     private volatile @Nullable Process process;
     private boolean removed;
 
-    /** Prepares a node with its data in {@code home/id}. Without TLS files, it uses plain TCP. */
-    DemoNode(String id, ClusterOption cluster, List<String> options, Path home, int clientPort, @Nullable TlsFiles tls)
-            throws IOException {
+    /** Prepares a node with its data in {@code home/id}. */
+    DemoNode(String id, ClusterOption cluster, List<String> options, Path home, int clientPort) throws IOException {
         this.id = id;
         this.clientPort = clientPort;
         this.log = home.resolve(id + ".log");
@@ -58,11 +56,6 @@ final class DemoNode {
         command.addAll(List.of("--cluster-name", CLUSTER_NAME.name()));
         command.addAll(List.of("--data", home.resolve(id).toString(), "--port", Integer.toString(clientPort)));
         command.addAll(options);
-        if (tls != null) {
-            command.addAll(List.of("--tls-certificate", tls.certificate().toString()));
-            command.addAll(List.of("--tls-key", tls.privateKey().toString()));
-            command.addAll(List.of("--tls-ca", tls.trustedCas().toString()));
-        }
     }
 
     /**

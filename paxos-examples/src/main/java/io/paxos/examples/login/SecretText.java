@@ -57,7 +57,7 @@ public final class SecretText {
      *
      * @param adviceIfExists the end of the message if the file exists
      */
-    static void create(Path file, String text, String adviceIfExists) throws IOException {
+    public static void create(Path file, String text, String adviceIfExists) throws IOException {
         try {
             Files.createFile(file, ownerOnly(file));
         } catch (FileAlreadyExistsException exists) {

@@ -17,8 +17,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A certificate authority for tests, demos and benchmarks. Its key exists only in memory, so it cannot renew
- * certificates after the process ends. For production, follow {@code docs/one-log/security.md}. Thread-safe.
+ * A certificate authority for tests. Its key exists only in memory. Thread-safe.
  *
  * <pre>{@code
  * DevelopmentCa ca = DevelopmentCa.create();
