@@ -211,7 +211,9 @@ class WaitingReplicaTest {
             host.awaitReady(TIMEOUT);
             var unused = host.log(1).execute(BAD);
 
-            assertTrue(reported.join().matches(".*: java.lang.ArithmeticException\\. .* \\| cannot handle bad"), reported::join);
+            assertTrue(
+                    reported.join().matches(".*: java.lang.ArithmeticException\\. .* \\| cannot handle bad"),
+                    reported::join);
             String reason = awaitFailure(host, " --group 1`");
             assertTrue(reason.endsWith("Fix the cause and restart n1"), reason);
         }

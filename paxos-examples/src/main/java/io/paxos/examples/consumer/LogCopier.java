@@ -10,6 +10,7 @@ import io.paxos.consumer.ConsumerPosition;
 import io.paxos.consumer.LogConsumer;
 import io.paxos.consumer.PageStore;
 import io.paxos.internal.base.jvm.Futures;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Copies each entry of the log into a file exactly once, despite crashes of the nodes and of this process.
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * @param awaitsMembers whether to retry a trimmed position while a member that may have it is unreachable
  */
 public record LogCopier(LogReader reader, String name, CopyFile file, boolean awaitsMembers) {
-    private static final Logger LOG = LoggerFactory.getLogger(LogCopier.class);
+    private static final Logger LOG = Loggers.of(LogCopier.class);
     private static final long RETRY_MILLIS = 500;
 
     /** The consumer's view of the file. The file's lock excludes a second consumer. */

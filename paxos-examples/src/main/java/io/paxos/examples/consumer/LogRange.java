@@ -5,18 +5,18 @@ import io.paxos.LogReader;
 import io.paxos.PaxosException;
 import io.paxos.internal.base.ThrowingSupplier;
 import io.paxos.internal.base.jvm.Futures;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.Slots;
 import io.paxos.model.Position;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /** The options that select the entries of {@code log tail} and {@code log copy}. */
 final class LogRange {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogRange.class);
+    private static final Logger LOG = Loggers.of(LogRange.class);
 
     private static final Position NEVER = new Position(Slots.MAX, 0);
     private static final long RETRY_MILLIS = 1_000;

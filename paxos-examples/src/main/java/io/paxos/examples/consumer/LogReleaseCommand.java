@@ -5,6 +5,7 @@ import io.paxos.LogReader;
 import io.paxos.examples.cli.OptionTime;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Exit code: 0 no member has the hold; 1 failed, or missed a member; 2 invalid flags."})
 final class LogReleaseCommand extends Subcommand implements Callable<Integer> {
-    private static final Logger LOG = LoggerFactory.getLogger(LogReleaseCommand.class);
+    private static final Logger LOG = Loggers.of(LogReleaseCommand.class);
 
     /** A host allows the start of a replica this long. */
     private static final long GROUP_WAIT_MILLIS = 60_000;

@@ -7,6 +7,7 @@ import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.kv.LogFamily;
 import io.paxos.examples.kv.ParallelTasks;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import java.io.PrintWriter;
@@ -17,7 +18,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
         footer = {"", "Exit code: 0 done; 1 failed; 2 invalid flags; 3 the output is closed or full."})
 final class LogTailCommand extends Subcommand implements Callable<Integer> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogTailCommand.class);
+    private static final Logger LOG = Loggers.of(LogTailCommand.class);
 
     private static final int OUTPUT_FAILED = 3;
     private static final Duration FOLLOW_WAIT = Duration.ofSeconds(5);

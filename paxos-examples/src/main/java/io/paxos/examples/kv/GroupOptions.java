@@ -8,6 +8,7 @@ import io.paxos.examples.cli.BadFlagException;
 import io.paxos.examples.cli.ClusterOption;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.kv.cluster.HostCapacity;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -19,14 +20,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code server} for a cluster with many groups. */
 public final class GroupOptions {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupOptions.class);
+    private static final Logger LOG = Loggers.of(GroupOptions.class);
 
     private static final Pattern SHELL_SYNTAX = Pattern.compile("[$`\"'%{}<>;&|\\\\]|^#");
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv;
 
-import org.slf4j.LoggerFactory;
+import io.paxos.internal.base.log.Loggers;
 
 /**
  * Makes the process ignore {@code SIGHUP}. Operators and log rotation send it for a reload, and the JVM would exit. The
@@ -22,7 +22,7 @@ final class HangupSignal {
                             signal.getConstructor(String.class).newInstance("HUP"),
                             handler.getField("SIG_IGN").get(null));
         } catch (ReflectiveOperationException unavailable) {
-            LoggerFactory.getLogger(HangupSignal.class).debug("cannot ignore SIGHUP", unavailable);
+            Loggers.of(HangupSignal.class).debug("cannot ignore SIGHUP", unavailable);
         }
     }
 }

@@ -25,6 +25,7 @@ import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvStores;
 import io.paxos.examples.kv.store.StoreBound;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.GroupGateways;
 import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.ClusterId;
@@ -47,7 +48,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One node or host with its ports for clients. The server binds the Redis port first. If that port is in use, the start
@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class KvServer implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(KvServer.class);
+    private static final Logger LOG = Loggers.of(KvServer.class);
 
     /**
      * The settings of a server.

@@ -19,11 +19,11 @@ import io.paxos.examples.lockcli.LockCli;
 import io.paxos.examples.login.SecretCommand;
 import io.paxos.examples.login.UserCommand;
 import io.paxos.examples.simulate.SimulateCommand;
+import io.paxos.internal.base.log.Loggers;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -99,7 +99,7 @@ public final class Main {
         try {
             code = commandLine(arguments).execute(arguments);
         } catch (Throwable error) { // picocli catches only Exception; the process must exit after an Error too
-            LoggerFactory.getLogger(Main.class).error("paxos-kv exits after an unexpected error", error);
+            Loggers.of(Main.class).error("paxos-kv exits after an unexpected error", error);
         }
         System.exit(code);
     }

@@ -4,6 +4,7 @@ package io.paxos.examples.kv;
 import io.paxos.examples.cli.FormerRejoinOption;
 import io.paxos.examples.cli.OptionSwitch;
 import io.paxos.internal.base.PlainText;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.transport.netty.internal.connect.ServiceLinks;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -35,7 +35,7 @@ public final class OptionVariables {
     static final String HELP = "Each option has a variable, such as PAXOS_KV_ID=n1 or PAXOS_KV_NO_FORMAT=true."
             + " The command line wins.";
 
-    private static final Logger LOG = LoggerFactory.getLogger(OptionVariables.class);
+    private static final Logger LOG = Loggers.of(OptionVariables.class);
     private static final Set<String> COMMANDS = Set.of("server", "witness");
     private static final Set<String> HELP_WORDS = Set.of("-h", "--help", "-V", "--version");
 

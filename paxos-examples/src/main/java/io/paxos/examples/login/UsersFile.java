@@ -5,6 +5,7 @@ import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.ClusterLayout;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.EndpointStatus;
 import io.paxos.internal.transport.RestartHazard;
 import io.paxos.transport.netty.ClientGuard;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The users of a running server. If a changed file is unusable, the old users stay in force. One thread at a time
@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class UsersFile implements ClientGuard, GroupGuard, EndpointStatus {
 
-    private static final Logger LOG = LoggerFactory.getLogger(UsersFile.class);
-    private static final Logger AUDIT = LoggerFactory.getLogger("io.paxos.audit");
+    private static final Logger LOG = Loggers.of(UsersFile.class);
+    private static final Logger AUDIT = Loggers.of("io.paxos.audit");
 
     private final Path file;
     private final boolean needsLogins;

@@ -5,6 +5,7 @@ import static io.paxos.internal.base.Checks.checkPresent;
 
 import io.netty.channel.EventLoopGroup;
 import io.paxos.internal.base.PieceLender;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.MemberAddress;
@@ -57,7 +58,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries protocol messages ({@linkplain Frame frames}) between members over TCP, with or without mutual TLS.
@@ -86,7 +86,7 @@ import org.slf4j.LoggerFactory;
  * logs the error and closes the connection.
  */
 public final class NettyTransport implements Transport {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = Loggers.of(NettyTransport.class);
 
     private final TransportSettings settings;
     private final TlsFailures tlsFailures;

@@ -3,6 +3,7 @@ package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.journal.Journal;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
@@ -27,7 +28,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@link PeerPorts} with the transport and the data directory. The stored addresses have the form of one
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TransportPeers implements PeerPorts {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TransportPeers.class);
+    private static final Logger LOG = Loggers.of(TransportPeers.class);
 
     private final FoundingPlan plan;
     private final Transport transport;

@@ -17,6 +17,7 @@ import io.paxos.examples.kv.store.KvCommand;
 import io.paxos.examples.kv.store.KvCommand.Operation;
 import io.paxos.examples.kv.store.KvStateMachine;
 import io.paxos.examples.kv.store.StoreBound;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.facade.node.DetailedStatus;
@@ -43,14 +44,13 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes the requests of all connections to the node. Also runs the timer that polls {@link ExpiryTicker}. Thread-safe.
  */
 public final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeLog.class);
+    private static final Logger LOG = Loggers.of(NodeLog.class);
 
     /** The timer's period. A key can expire late by two periods plus the latency of one write. */
     static final long POLL_MILLIS = 10;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.redis;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.transport.netty.internal.guard.OpenFiles;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Limits the number of Redis clients, so that their sockets leave enough file descriptors for the log. */
 public final class ClientLimit {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClientLimit.class);
+    private static final Logger LOG = Loggers.of(ClientLimit.class);
 
     /** Descriptors reserved for the JVM, the log, snapshots, member connections, and clients that are being refused. */
     private static final int RESERVED_MIN = 112;

@@ -15,6 +15,7 @@ import io.paxos.examples.kv.resp.RespLimits;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.kv.resp.RespRequest;
 import io.paxos.examples.login.UserRight;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.MemoryAccount;
 import io.paxos.transport.netty.internal.guard.MemoryBudget;
@@ -29,7 +30,6 @@ import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves one client. Replies leave in the order of the requests, whatever the order of their completion.
@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
 public final class KvConnection extends SimpleChannelInboundHandler<RespRequest> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(KvConnection.class);
+    private static final Logger LOG = Loggers.of(KvConnection.class);
     private static final RateLimitedLog WARNINGS = new RateLimitedLog(LOG, System::nanoTime);
 
     /** Maximum number of requests of one connection that wait for their replies. */

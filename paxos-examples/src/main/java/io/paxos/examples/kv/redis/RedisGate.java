@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.kv.resp.RespReply;
 import io.paxos.examples.login.UsersFile;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.transport.netty.TlsMode;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.wire.HandshakeExecutor;
@@ -16,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Admits the connections of the Redis port: it adds TLS, and limits the time for the handshake and the login. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
@@ -25,7 +25,7 @@ public final class RedisGate implements AutoCloseable {
     /** The time for the TLS handshake, and the time for the login. */
     static final int DEADLINE_SECONDS = 10;
 
-    private static final Logger LOG = LoggerFactory.getLogger(RedisGate.class);
+    private static final Logger LOG = Loggers.of(RedisGate.class);
     private static final RateLimitedLog WARNINGS = new RateLimitedLog(LOG, System::nanoTime);
     private static final byte[] NEEDS_TLS = RespReply.error(FixedErrors.NEEDS_TLS);
 

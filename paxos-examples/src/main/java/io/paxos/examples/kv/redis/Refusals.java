@@ -3,6 +3,7 @@ package io.paxos.examples.kv.redis;
 
 import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.internal.base.log.Loggers;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Map;
@@ -11,11 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Counts what the Redis port refuses at its limits, and logs one warning for each series of refusals. Thread-safe. */
 public final class Refusals {
-    private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
+    private static final Logger LOG = Loggers.of(Refusals.class);
 
     /** A series ends after this time without a refusal. */
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);

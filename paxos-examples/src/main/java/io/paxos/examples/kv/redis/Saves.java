@@ -5,6 +5,7 @@ import io.paxos.PaxosNode;
 import io.paxos.examples.kv.node.LogErrors;
 import io.paxos.examples.kv.resp.FixedErrors;
 import io.paxos.examples.kv.resp.RespReply;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.facade.node.DetailedStatus;
 import java.io.IOException;
@@ -18,12 +19,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Answers {@code BGSAVE} and {@code LASTSAVE}. Acknowledged writes are durable even without snapshots. Thread-safe. */
 public final class Saves {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Saves.class);
+    private static final Logger LOG = Loggers.of(Saves.class);
 
     private static final byte[] STARTED = RespReply.status("Background saving started");
     private static final byte[] IN_PROGRESS = RespReply.error(FixedErrors.SAVE_IN_PROGRESS);

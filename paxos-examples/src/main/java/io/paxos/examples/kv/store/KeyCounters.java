@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.kv.store;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.store.RowHash;
 import io.paxos.internal.store.rocksdb.HashSlotSums;
 import io.paxos.internal.store.rocksdb.RocksStore;
@@ -8,12 +9,11 @@ import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
 import java.util.Objects;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Updates the counters of a {@link KeyspaceHeader}, and keeps the share of each hash slot for a split. */
 @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
 final class KeyCounters {
-    private static final Logger LOG = LoggerFactory.getLogger(KeyCounters.class);
+    private static final Logger LOG = Loggers.of(KeyCounters.class);
 
     // The columns of the sums. Their order is part of the format.
     private static final int KEYS = 0;

@@ -3,6 +3,7 @@ package io.paxos.examples.kv.store;
 
 import io.paxos.examples.cli.DaemonThread;
 import io.paxos.examples.kv.store.CompactionSchedule.Sizes;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.EndpointStatus;
 import java.io.IOException;
 import java.time.Instant;
@@ -17,14 +18,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Frees the disk space of deleted, expired and shortened values, for all open stores of a server. Without it, only
  * later writes would do that. It uses one thread, and nothing enters the log.
  */
 final class SpaceReclaimer implements EndpointStatus {
-    private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
+    private static final Logger LOG = Loggers.of(SpaceReclaimer.class);
 
     private static final String PROBLEM = "a store no longer frees its disk space, until a restart";
 

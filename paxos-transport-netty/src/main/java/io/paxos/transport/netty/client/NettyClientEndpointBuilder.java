@@ -5,6 +5,7 @@ import io.netty.channel.EventLoopGroup;
 import io.paxos.ClientGateway;
 import io.paxos.HostGateway;
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.GroupGateways;
 import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.session.SessionTable;
@@ -48,7 +49,6 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Configures a {@link NettyClientEndpoint}. On loopback, only {@link #gateway} or {@link #gateways} is required. A
@@ -380,7 +380,7 @@ public final class NettyClientEndpointBuilder {
                         groupGuard == null ? null : access.aroundGroups(groupGuard),
                         node,
                         userSessionsMax);
-        var warnings = new RateLimitedLog(LoggerFactory.getLogger(NettyClientEndpoint.class), System::nanoTime);
+        var warnings = new RateLimitedLog(Loggers.of(NettyClientEndpoint.class), System::nanoTime);
         var context = new EndpointContext(node, host, limits, new TreeMap<>(addresses), warnings, logReads, logins);
         if (commandFilter != null) {
             context.filterCommands(commandFilter);

@@ -11,6 +11,7 @@ import io.paxos.ReadResult;
 import io.paxos.ReplicatedLog;
 import io.paxos.Watch;
 import io.paxos.internal.base.jvm.Futures;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.internal.facade.ReleaseQuery;
 import io.paxos.internal.facade.Timeouts;
@@ -56,11 +57,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The client that {@link PaxosClientBuilder} creates, or its view of one group, key or release. */
 final class SocketClient implements PaxosClient {
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosClient.class);
+    private static final Logger LOG = Loggers.of(PaxosClient.class);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 

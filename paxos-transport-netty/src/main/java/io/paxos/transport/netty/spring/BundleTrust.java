@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.spring;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.internal.tls.AdjustedContext;
 import java.io.IOException;
 import javax.net.ssl.SSLContext;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 
 /** The TLS of a remote client, which follows the updates of an SSL bundle. Thread-safe. */
@@ -39,8 +39,7 @@ final class BundleTrust {
         try {
             current = source.content().ofClient();
         } catch (IOException unusable) {
-            LoggerFactory.getLogger(PaxosClient.class)
-                    .warn("kept the old certificates of the CAs: {}", unusable.getMessage());
+            Loggers.of(PaxosClient.class).warn("kept the old certificates of the CAs: {}", unusable.getMessage());
         }
     }
 }

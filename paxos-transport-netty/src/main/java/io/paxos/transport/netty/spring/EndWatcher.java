@@ -3,10 +3,10 @@ package io.paxos.transport.netty.spring;
 
 import io.paxos.NodeEnd;
 import io.paxos.PaxosServer;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.StartFailures;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an application without a web server running, and reports a failure of its node or host. The watch begins
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * @param onFailure gets the exit code for the service manager
  */
 record EndWatcher(PaxosServer server, IntConsumer onFailure) {
-    private static final Logger LOG = LoggerFactory.getLogger(EndWatcher.class);
+    private static final Logger LOG = Loggers.of(EndWatcher.class);
 
     void start() {
         var thread = new Thread(this::awaitEnd, "paxos-end");

@@ -3,12 +3,12 @@ package io.paxos.transport.netty.spring;
 
 import io.paxos.PaxosServer;
 import io.paxos.StateMachine;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.transport.netty.spring.MonitoringBeans.Boot3Health;
 import io.paxos.transport.netty.spring.MonitoringBeans.Boot4Health;
 import io.paxos.transport.netty.spring.MonitoringBeans.Meters;
 import io.paxos.transport.netty.spring.MonitoringBeans.Spans;
 import java.util.Objects;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -55,7 +55,7 @@ final class PaxosAutoConfiguration {
                 throw new PropertyException("paxos.auto-start: it needs a bean of the type StateMachine", null);
             }
             if (hasMachine && properties.lacksAutoStart()) {
-                LoggerFactory.getLogger(PaxosProperties.class)
+                Loggers.of(PaxosProperties.class)
                         .warn("paxos.auto-start: missing, so no node starts."
                                 + " Set it to false if your own code starts one");
             }

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.spring;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import java.io.FileNotFoundException;
 import java.nio.file.Files;
@@ -10,12 +11,11 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.ResourceUtils;
 
 /** Reads paths in Spring's notation. Spring's own conversion would search the class path for any relative path. */
 final class PropertyPaths {
-    private static final Logger LOG = LoggerFactory.getLogger(PropertyPaths.class);
+    private static final Logger LOG = Loggers.of(PropertyPaths.class);
 
     private PropertyPaths() {}
 

@@ -10,6 +10,7 @@ import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.StateMachine;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.tables.TableMachine;
 import io.paxos.tables.Tables;
 import io.paxos.transport.netty.NettyTransport;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -67,7 +67,7 @@ final class ServerBeans {
         names.rejectUnknown("paxos");
         List<String> ignored = names.unknownVariables("paxos");
         if (!ignored.isEmpty()) {
-            LoggerFactory.getLogger(PaxosProperties.class)
+            Loggers.of(PaxosProperties.class)
                     .warn("the node ignores the variables {}; its properties are {}", ignored, PropertyNames.ALL);
         }
     }

@@ -5,6 +5,7 @@ import static java.util.function.Function.identity;
 
 import io.paxos.PaxosException;
 import io.paxos.PaxosServer;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.DeferredStart;
 import io.paxos.internal.facade.StartsAtFirstUse;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
@@ -41,7 +41,7 @@ import org.springframework.util.FileSystemUtils;
  * </ol>
  */
 final class ServerLifecycle implements SmartLifecycle, ApplicationListener<ApplicationEvent>, DisposableBean {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerLifecycle.class);
+    private static final Logger LOG = Loggers.of(ServerLifecycle.class);
 
     /** Code that starts applications in a JVM which belongs to something else: a test, or a container with a WAR. */
     private static final Pattern GUEST_LAUNCHER = Pattern.compile(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.client;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.tls.CaTrust;
@@ -17,11 +18,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The TLS of a client that trusts the CAs in a file. It reads the file again for each connection. Thread-safe. */
 public final class CaFileTls implements TlsFactory {
-    private static final Logger LOG = LoggerFactory.getLogger(PaxosClient.class);
+    private static final Logger LOG = Loggers.of(PaxosClient.class);
 
     /** Reads the CAs in one format. */
     @FunctionalInterface

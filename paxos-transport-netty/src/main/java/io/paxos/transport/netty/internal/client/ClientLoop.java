@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.paxos.LogOrigin;
 import io.paxos.ReadRefusal;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.callback.HeapBudget;
 import io.paxos.model.FoundingId;
@@ -35,7 +36,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The event loop of a client, which owns its connections and its {@link CallRouter}. Each iteration handles received
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * together.
  */
 public final class ClientLoop {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientLoop.class);
+    private static final Logger LOG = Loggers.of(ClientLoop.class);
 
     private static final String SATURATED_MESSAGE =
             "too many callbacks of this client are blocked; do not wait in callbacks";

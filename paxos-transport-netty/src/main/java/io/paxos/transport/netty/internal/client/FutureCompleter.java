@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.client;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.callback.HeapBudget;
 import java.util.ArrayList;
@@ -9,11 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Collects the futures that one iteration of the event loop completes, and dispatches them together. */
 public final class FutureCompleter {
-    private static final Logger LOG = LoggerFactory.getLogger(FutureCompleter.class);
+    private static final Logger LOG = Loggers.of(FutureCompleter.class);
 
     private final CallbackDispatcher dispatcher;
     private final List<Runnable> pendingCompletions = new ArrayList<>();

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.node.client.NodeLimits;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
@@ -36,7 +37,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client's connection to one host and port. It sends a {@link ClientMessage.Hello}, waits for the
@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 public final class NodeConnection extends NodeLink {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
+    private static final Logger LOG = Loggers.of(NodeConnection.class);
 
     private static final String VERSION_ADVICE = ". This client has protocol version " + ClientCodec.VERSION_MAX
             + ". Upgrade older servers to 0.6.0 or later before their clients";

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.internal.client;
 
 import io.paxos.internal.base.admission.RefusalCause;
 import io.paxos.internal.base.admission.RefusalTexts;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.node.client.ClientSession;
 import io.paxos.internal.node.client.CommandOutcome;
@@ -18,14 +19,13 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Routes the messages of the {@link ClientSession} to and from its <em>home</em>: the node through which it currently
  * submits commands. Moves the session when {@link NodeSelector} chooses another node. Runs on the event loop.
  */
 final class SessionRouter implements ClientSession.Port {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionRouter.class);
+    private static final Logger LOG = Loggers.of(SessionRouter.class);
 
     private static final int NONE = NodeSelector.NONE;
 

@@ -10,6 +10,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
+import io.paxos.internal.base.log.Loggers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -19,11 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates and stops the named daemon threads of transports, endpoints and clients. */
 public final class EventLoops {
-    private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
+    private static final Logger LOG = Loggers.of(EventLoops.class);
 
     private EventLoops() {}
 

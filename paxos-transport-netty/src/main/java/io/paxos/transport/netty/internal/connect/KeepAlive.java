@@ -7,10 +7,10 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.paxos.internal.base.log.Loggers;
 import java.util.List;
 import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * TCP keepalive settings. If the platform cannot set the timing, for example without the module {@code jdk.net}, the
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * @param probes number of unanswered probes after which the connection closes
  */
 public record KeepAlive(int idleSeconds, int intervalSeconds, int probes) {
-    private static final Logger LOG = LoggerFactory.getLogger(KeepAlive.class);
+    private static final Logger LOG = Loggers.of(KeepAlive.class);
 
     /** Closes a dead client connection after two minutes. */
     public static final KeepAlive CLIENTS = new KeepAlive(60, 20, 3);

@@ -16,18 +16,18 @@ import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.unix.Errors;
 import io.netty.util.Version;
+import io.paxos.internal.base.log.Loggers;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects Netty's epoll transport, which is an optional dependency. It needs Linux, its jars and a native library that
  * loads. With {@code -Dio.netty.transport.noNative=true}, Netty reports it as unavailable.
  */
 public final class NativeSockets {
-    private static final Logger LOG = LoggerFactory.getLogger(NativeSockets.class);
+    private static final Logger LOG = Loggers.of(NativeSockets.class);
 
     private static final boolean AVAILABLE = detect();
 

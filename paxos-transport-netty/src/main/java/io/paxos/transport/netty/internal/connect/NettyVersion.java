@@ -5,6 +5,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.util.Version;
 import io.paxos.internal.base.jvm.OldestVersions;
+import io.paxos.internal.base.log.Loggers;
 import java.lang.module.ModuleDescriptor;
 import java.util.Map;
 import java.util.Optional;
@@ -13,14 +14,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks the Netty that the application supplies, before any other class needs it. The dependency management of a
  * framework such as Spring Boot 3 can replace some or all of Netty's jars by older ones.
  */
 public final class NettyVersion {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyVersion.class);
+    private static final Logger LOG = Loggers.of(NettyVersion.class);
 
     /** The version that this library is built and tested with. */
     static final String TESTED = "4.2.20.Final";

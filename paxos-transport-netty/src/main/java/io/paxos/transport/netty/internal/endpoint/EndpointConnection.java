@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.paxos.internal.base.jvm.Pass;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.internal.connect.EventLoops;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The server side of a client's connection. {@link ClientMessage} describes the hello and the other messages.
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 public final class EndpointConnection extends ByteToMessageDecoder {
-    private static final Logger LOG = LoggerFactory.getLogger(EndpointConnection.class);
+    private static final Logger LOG = Loggers.of(EndpointConnection.class);
 
     private enum State {
         AWAITING_HELLO,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.EndpointStatus;
 import io.paxos.internal.transport.RestartHazard;
 import io.paxos.model.NodeId;
@@ -20,11 +21,10 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The TLS of an endpoint with PEM files or a secret. It reloads them on a thread of its own. Thread-safe. */
 public final class EndpointTls implements TlsFactory, EndpointStatus {
-    private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
+    private static final Logger LOG = Loggers.of(CertificateReloader.class);
 
     private final String port;
     private final String owner;

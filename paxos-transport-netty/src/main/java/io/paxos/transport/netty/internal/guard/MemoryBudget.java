@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.internal.guard;
 
 import io.netty.channel.Channel;
+import io.paxos.internal.base.log.Loggers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,7 +14,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Limits the memory that all clients of one port hold together. Each connection has a {@link MemoryAccount}.
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class MemoryBudget {
-    private static final Logger LOG = LoggerFactory.getLogger(MemoryBudget.class);
+    private static final Logger LOG = Loggers.of(MemoryBudget.class);
 
     /** The time between two calls of {@link #check}. */
     static final int CHECK_MILLIS = 100;

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.guard;
 
+import io.paxos.internal.base.log.Loggers;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads this process's limit of open files. The JDK reports it only through a module that is not part of Java SE, so
  * this class asks Linux first. Windows has no such limit.
  */
 public final class OpenFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);
+    private static final Logger LOG = Loggers.of(OpenFiles.class);
     private static final String LABEL = "Max open files";
 
     private OpenFiles() {}

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.internal.member;
 
 import io.netty.channel.Channel;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.tls.CaTrust;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports connected members that could not connect again. An open connection hides a replaced CA or an expired
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * answer to the probe, the last known certificate decides.
  */
 final class ConnectedMembers {
-    private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
+    private static final Logger LOG = Loggers.of(CertificateReloader.class);
 
     /** Starts a probe of the peer at the other end of an outbound channel. */
     @FunctionalInterface

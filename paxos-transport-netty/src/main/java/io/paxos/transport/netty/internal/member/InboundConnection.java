@@ -8,6 +8,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.PieceMemory;
@@ -28,7 +29,6 @@ import java.util.function.IntFunction;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The accepting end of a connection. It checks the peer's hello, decodes its frames and sends receipts.
@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class InboundConnection extends ByteToMessageDecoder implements PeerRegistry.AdmittedConnection {
-    private static final Logger LOG = LoggerFactory.getLogger(InboundConnection.class);
+    private static final Logger LOG = Loggers.of(InboundConnection.class);
 
     /** Four bytes distinguish the magic numbers from each other and from other protocols. */
     private static final int MAGIC_BYTES = 4;

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.paxos.internal.base.HeldPieces;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.message.MessageFrame;
@@ -27,7 +28,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Queues and writes the frames for one peer. A {@link PeerConnector} provides the connection.
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 public final class OutboundLink implements PeerConnector.Listener {
-    private static final Logger LOG = LoggerFactory.getLogger(OutboundLink.class);
+    private static final Logger LOG = Loggers.of(OutboundLink.class);
 
     /** Frames of one flush share buffers of up to this size; a larger frame has its own. */
     private static final int BUFFER_BYTES = 256 << 10;

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.node.client.RetryBackoff;
 import io.paxos.model.NodeId;
@@ -36,7 +37,6 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a connection to one peer open. All state belongs to one event loop.
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 public final class PeerConnector implements OutboundConnection.Owner {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerConnector.class);
+    private static final Logger LOG = Loggers.of(PeerConnector.class);
 
     /** Receives the results, on the event loop. */
     interface Listener {

@@ -10,6 +10,7 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.util.ReferenceCountUtil;
 import io.paxos.internal.base.ClassPreloader;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.netty.internal.connect.Connector;
 import io.paxos.transport.netty.internal.connect.FailureText;
@@ -20,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects that a peer's process has ended. The operating system then closes both connections, and refuses new ones.
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed close needs no handling.
 final class PeerEndDetector {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerEndDetector.class);
+    private static final Logger LOG = Loggers.of(PeerEndDetector.class);
 
     private static final int PROBES_MAX = 4;
 

@@ -3,11 +3,11 @@ package io.paxos.transport.netty.internal.member;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.model.NodeId;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Closes an outbound connection if the peer stops confirming what it receives. Belongs to the connection's event loop.
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 final class PeerWatchdog {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerWatchdog.class);
+    private static final Logger LOG = Loggers.of(PeerWatchdog.class);
 
     private static final int CHECKS_PER_TIMEOUT = 4;
     private static final int CHECK_MILLIS_MAX = 1_000;

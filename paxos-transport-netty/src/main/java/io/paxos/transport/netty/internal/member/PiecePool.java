@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.paxos.internal.base.PieceLender;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.PieceMemory;
@@ -17,14 +18,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lends direct buffers for the snapshot pieces of one transport, in both directions and for all groups. Pieces beyond
  * its bound use the heap, so no transfer waits for another. After a shortage of memory, all pieces do. Thread-safe.
  */
 public final class PiecePool {
-    private static final Logger LOG = LoggerFactory.getLogger(PiecePool.class);
+    private static final Logger LOG = Loggers.of(PiecePool.class);
 
     /** Upper bound of the borrowed bytes. The largest window of a transfer with the default settings fits. */
     static final int BYTES_MAX = 16 << 20;

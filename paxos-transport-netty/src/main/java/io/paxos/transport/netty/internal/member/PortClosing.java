@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.internal.member;
 
 import io.netty.channel.group.ChannelGroup;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.transport.TlsMark;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Ends plain TCP on a node of a plain cluster that has received the secret.
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>The thread that reloads the secret takes the steps. Any thread may call {@link #problems}.
  */
 public final class PortClosing {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = Loggers.of(NettyTransport.class);
 
     private final TransportContext local;
     private final MemberTls tls;

@@ -6,6 +6,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.transport.TlsMark;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.NettyTransport;
@@ -20,12 +21,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Owns the port, the connections and the threads of a started transport. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // close waits for the event loops, or for the sockets
 public final class RunningTransport {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final Logger LOG = Loggers.of(NettyTransport.class);
 
     private static final long CLOSE_SECONDS_MAX = 3;
 

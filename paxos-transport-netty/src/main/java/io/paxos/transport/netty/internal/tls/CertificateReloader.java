@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.tls;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.transport.RestartHazard;
 import io.paxos.transport.netty.CredentialSource;
 import io.paxos.transport.netty.internal.connect.FailureText;
@@ -17,7 +18,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds a port's credentials for new connections, replaces them when the files change, and warns before they expire.
@@ -31,7 +31,7 @@ public final class CertificateReloader {
     /** The default time between two reads of the files. */
     public static final int INTERVAL_MILLIS_DEFAULT = 60_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
+    private static final Logger LOG = Loggers.of(CertificateReloader.class);
 
     private static final Duration EXPIRY_WARNING_LEAD_TIME = Duration.ofDays(14);
     private static final Duration WARNING_INTERVAL = Duration.ofDays(1);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.client.route;
 
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
@@ -18,14 +19,13 @@ import io.paxos.transport.netty.internal.wire.GroupRoute;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Links a {@link LogClient} to the replicas of one group. A move only changes the links, so the session continues. Only
  * a new founding id ends it. Runs on the event loop.
  */
 final class GroupClient {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupClient.class);
+    private static final Logger LOG = Loggers.of(GroupClient.class);
 
     /** For this long, a client expects a new group to start at any moment, and reloads the routes more often. */
     private static final int START_MILLIS = 2_000;
