@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  *   <li>{@code consumer} and {@code host.backup} use {@code base.jvm} to unwrap the failures of futures.
  *   <li>{@code typed} uses {@code store} for the hash of a row, and {@code base.jvm} for the running check.
  *   <li>{@code store.rocksdb} uses {@code node.callback} for the thread that frees disk space after a split.
+ *   <li>{@code transport} uses {@code storage} to record that the member port is closed.
  *   <li>{@code journal} uses {@code hostlog}. Groups share forces, but repair and retention stay per replica.
  *   <li>{@code host} uses {@code node.work} and {@code transport}, so that the simulator runs what groups share.
  *   <li>{@code host} uses {@code snapshot} to check the files of a dormant replica.
@@ -71,10 +72,10 @@ final class LayerTable {
         row("base.health");
         row(LOG, "base");
         row("message", "base model");
-        row("transport", "base model message");
         row("session", "base model");
         row("transaction", "base model");
         row("storage", "base");
+        row("transport", "base model message storage");
         row("hostlog", "base model storage");
         row("journal", "base model storage hostlog");
         row("snapshot", "base model storage");

@@ -19,6 +19,7 @@ import io.paxos.internal.host.agent.ReplicaDirectory;
 import io.paxos.internal.host.runtime.FileHostStorage;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.internal.storage.IoFailures;
+import io.paxos.internal.storage.PortableFiles;
 import io.paxos.transport.netty.internal.report.FailedCommandText;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -82,8 +83,7 @@ public final class FailedCommandCli extends Subcommand {
         for (int i = 0; i < commands.size(); i++) {
             Path file = Path.of(out + (i == 0 ? "" : "." + (i + 1)));
             var options = EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            try (var bytes =
-                    Channels.newOutputStream(Files.newByteChannel(file, options, SecretText.ownerOnly(file)))) {
+            try (var bytes = Channels.newOutputStream(PortableFiles.open(file, options, SecretText.ownerOnly(file)))) {
                 bytes.write(commands.get(i));
             } catch (IOException failed) {
                 throw new IOException("--out: " + IoFailures.describe(failed), failed);
