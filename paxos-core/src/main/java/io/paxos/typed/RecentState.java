@@ -90,11 +90,6 @@ final class RecentState<S> {
         }
     }
 
-    /** Returns whether the state has recently been mutable, and small enough for a copy. */
-    boolean hasCopy() {
-        return copy != null;
-    }
-
     /** Forgets the copy and the commands. The next command makes a new copy. */
     void discard() {
         copy = null;

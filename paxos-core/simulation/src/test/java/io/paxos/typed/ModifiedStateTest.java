@@ -123,6 +123,19 @@ class ModifiedStateTest {
     }
 
     @Test
+    void aFailedStepNeverEntersASnapshotThatFollowsARestore() throws IOException {
+        var machine = machine(SMALL);
+        restore(machine, machine(new long[] {7}, SMALL).snapshot());
+        Snapshot inProgress = machine.snapshot();
+
+        fail(machine, "modify and throw");
+
+        var restored = machine(SMALL);
+        restore(restored, inProgress);
+        assertEquals(7, restored.state()[0]);
+    }
+
+    @Test
     void aFailedStepNeverEntersTheSnapshotOfASmallState() throws IOException {
         var machine = machine(SMALL);
         repeat(machine, "copy", 500);
