@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -88,12 +89,28 @@ final class PortBeans {
         return port;
     }
 
-    /** Among several beans of one type, a {@link PaxosCustomizer} must choose. */
+    /** A guard that is declared but unused would admit everyone, so the start fails instead. */
     private static void addGuards(NettyClientEndpointBuilder endpoint, BeanFactory beans) {
-        beans.getBeanProvider(ClientGuard.class).ifUnique(guard -> {
-            endpoint.guard(guard);
-            beans.getBeanProvider(GroupGuard.class).ifUnique(ofGroups -> endpoint.guard(guard, ofGroups));
-        });
+        ClientGuard logins = onlyBean(beans, ClientGuard.class);
+        GroupGuard groups = onlyBean(beans, GroupGuard.class);
+        if (logins == null && groups != null) {
+            throw new PropertyException("a GroupGuard bean also needs a ClientGuard bean, which checks logins", null);
+        } else if (logins != null && groups != null) {
+            endpoint.guard(logins, groups);
+        } else if (logins != null) {
+            endpoint.guard(logins);
+        }
+    }
+
+    private static <T> @Nullable T onlyBean(BeanFactory beans, Class<T> type) {
+        try {
+            return beans.getBeanProvider(type).getIfAvailable();
+        } catch (NoUniqueBeanDefinitionException several) {
+            throw new PropertyException(
+                    "the client port uses one " + type.getSimpleName() + ", but there are the beans "
+                            + several.getBeanNamesFound() + "; mark one with @Primary",
+                    several);
+        }
     }
 
     /** Creates the endpoint's bean only for an application that asks for it, because that starts the node. */

@@ -12,6 +12,9 @@ import org.springframework.context.annotation.Bean;
 final class SecretMask {
     private static final Pattern NAME = Pattern.compile("(?i)paxos[._](secret|admin[-_.]?secret|remote[._]password)");
 
+    /** A cluster's secret, or a command line that sets a secret. */
+    private static final Pattern IN_VALUE = Pattern.compile("paxos-secret-|" + NAME.pattern() + "=");
+
     /** The value reveals a cluster's secret under any name, such as that of a placeholder's source. */
     @Bean
     SanitizingFunction paxosSecretMask() {
@@ -20,6 +23,6 @@ final class SecretMask {
 
     private static boolean isSecret(SanitizableData data) {
         return NAME.matcher(data.getKey()).matches()
-                || String.valueOf(data.getValue()).contains("paxos-secret-");
+                || IN_VALUE.matcher(String.valueOf(data.getValue())).find();
     }
 }

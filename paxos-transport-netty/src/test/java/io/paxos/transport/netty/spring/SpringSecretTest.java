@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Accounts;
+import io.paxos.HostBuilder;
 import io.paxos.PaxosNode;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.transport.netty.ClientGuard;
 import io.paxos.transport.netty.ClientRight;
+import io.paxos.transport.netty.GroupGuard;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.internal.tls.ClusterSecret;
@@ -19,6 +21,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.actuate.endpoint.SanitizableData;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.env.ConfigTreePropertySource;
+import org.springframework.context.annotation.Bean;
 
 /** The cluster's secret, logins, and the ports that other machines can reach. */
 @Tag("slow")
@@ -115,6 +119,59 @@ class SpringSecretTest extends SpringFixture {
     }
 
     @Test
+    void twoGuardsOfOneTypeStopTheStart() {
+        properties.put("paxos.client-port", port);
+        addLogin();
+        for (String name : List.of("first", "second")) {
+            context.registerBean(name, GroupGuard.class, () -> (login, group) -> Optional.empty());
+        }
+
+        assertEquals(
+                "the client port uses one GroupGuard, but there are the beans [first, second]; mark one with @Primary",
+                refusal());
+    }
+
+    @Test
+    void aGroupGuardAloneStopsTheStart() {
+        properties.put("paxos.client-port", port);
+        context.registerBean(GroupGuard.class, () -> (login, group) -> Optional.empty());
+
+        assertEquals("a GroupGuard bean also needs a ClientGuard bean, which checks logins", refusal());
+    }
+
+    @Test
+    void aGroupGuardBeanLimitsALogin() {
+        properties.remove("paxos.voters");
+        properties.putAll(Map.of("paxos.groups", "2", "paxos.secret", secret, "paxos.remote.trust", publicPart));
+        serveClients();
+        addLogin();
+        context.registerBean(
+                GroupGuard.class,
+                () -> (login, group) -> Optional.of(ClientRight.WRITE).filter(right -> group != 2));
+        context.registerBean(PaxosCustomizer.class, OneReplica::new);
+        start(Factory.class);
+        PaxosClient client = context.getBean(PaxosClient.class);
+
+        assertEquals(5, deposit(client.log(1)));
+        var refused = assertThrows(RuntimeException.class, () -> deposit(client.log(2)));
+        assertTrue(refused.toString().contains("NOPERM"), refused::toString);
+    }
+
+    static final class Factory {
+        @Bean
+        IntFunction<Accounts> machines() {
+            return group -> new Accounts();
+        }
+    }
+
+    private static final class OneReplica implements PaxosCustomizer {
+        @Override
+        public void host(HostBuilder<?> host) {
+            host.replicas(1);
+        }
+    }
+
+    @Test
     void onePropertyOpensTheClientPort() {
         serveClients();
         properties.put("paxos.client-open-to-all", "true");
@@ -134,10 +191,10 @@ class SpringSecretTest extends SpringFixture {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             secret            | PUBLIC       | paxos.secret: holds the public part.*
-            secret            | xSECRET      | paxos.secret: holds text that does not begin with.*
+            secret            | xSECRET      | paxos.secret: holds other text besides the secret.*
             secret            | SECRET.x     | paxos.secret: the secret is incomplete or damaged.*
             secret-file       | SECRET       | .*expected the name of a file.*paxos.secret-file.*
-            secret-file       | nowhere      | .*nowhere: no such file.*paxos.secret-file.*
+            secret-file       | nowhere.txt  | .*nowhere.txt: no such file.*paxos.secret-file.*
             remote.trust      | SECRET       | paxos.remote.trust: holds the secret itself.*
             remote.trust-file | SECRET       | paxos.remote.trust-file: .*expected the name of a file.*
             """)
@@ -206,6 +263,10 @@ class SpringSecretTest extends SpringFixture {
         assertEquals(
                 "******",
                 mask.apply(new SanitizableData(null, "vault.shop", secret)).getValue());
+        assertEquals(
+                "******",
+                mask.apply(new SanitizableData(null, "sun.java.command", "shop.jar --paxos.remote.password=x"))
+                        .getValue());
         assertEquals(
                 "bank",
                 mask.apply(new SanitizableData(null, "paxos.cluster", "bank")).getValue());
