@@ -36,7 +36,7 @@ public record TlsMark(Storage directory, boolean isNewDirectory) {
         }
     }
 
-    private boolean exists() throws IOException {
+    public boolean exists() throws IOException {
         return directory.status(FILE) != null;
     }
 }

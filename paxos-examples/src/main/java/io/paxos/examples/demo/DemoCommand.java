@@ -217,6 +217,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     private List<DemoNode> prepareNodes(ClusterOption cluster, Path home) throws IOException {
         Path secret = home.resolve(SECRET_FILE);
+        tls |= Files.exists(secret); // Nodes that have used the secret refuse to start without it.
         if (tls && !Files.exists(secret)) {
             SecretText.create(secret, ClusterSecret.generate() + "\n", "start only one demo in this directory");
         }

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.Backup;
+import io.paxos.MembershipChange;
+import io.paxos.PaxosNode;
 import io.paxos.internal.base.InvalidSettingException;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -39,7 +42,7 @@ class MemberSecretTest {
 
     private final String secret = ClusterSecret.generate();
     private final String otherSecret = ClusterSecret.generate();
-    private final UnaryOperator<NettyTransportBuilder> closed = builder -> builder.secret(secret);
+    private final UnaryOperator<NettyTransportBuilder> closed = this::withSecret;
 
     @TempDir
     private Path home;
@@ -47,6 +50,10 @@ class MemberSecretTest {
     private SocketNodes cluster;
 
     MemberSecretTest() throws IOException {}
+
+    private NettyTransportBuilder withSecret(NettyTransportBuilder builder) {
+        return builder.secret(secret);
+    }
 
     @BeforeEach
     void create() {
@@ -161,6 +168,77 @@ class MemberSecretTest {
         cluster.awaitReason(1, "until [n2] connect");
         cluster.awaitConnected(SocketNodes.ALL);
         assertFalse(SocketNodes.ALL.stream().anyMatch(this::isMarked));
+    }
+
+    @Test
+    @Tag("slow")
+    void aMistakenModeDuringTheUpgradeCanBeTakenBack() {
+        cluster.startAll(PLAIN);
+        cluster.start(1, this::requiring);
+
+        cluster.start(1, closed);
+
+        cluster.awaitConnected(SocketNodes.ALL);
+        assertFalse(isMarked(1));
+    }
+
+    private NettyTransportBuilder requiring(NettyTransportBuilder builder) {
+        return withSecret(builder).tlsMode(TlsMode.REQUIRED);
+    }
+
+    @Test
+    @Tag("slow")
+    void aPortThatASettingHasClosedGetsItsMarkFromTheMembers() {
+        cluster.startAll(PLAIN);
+
+        cluster.startAll(this::requiring);
+
+        until("the marks", () -> SocketNodes.ALL.stream().allMatch(this::isMarked));
+    }
+
+    @Test
+    @Tag("slow")
+    void aClosedNodeDoesNotStartWithoutItsSecretEvenOnLoopback() {
+        cluster.startAll(closed);
+
+        var refusal = assertThrows(IllegalArgumentException.class, () -> cluster.start(1, PLAIN));
+
+        assertTrue(refusal.getMessage().startsWith("secret: missing, but the members"), refusal::toString);
+        cluster.start(1, closed);
+        cluster.awaitConnected(SocketNodes.ALL);
+    }
+
+    @Test
+    @Tag("slow")
+    void removingTheLastPlainMemberClosesThePorts() {
+        cluster.startAll(PLAIN);
+        cluster.start(1, closed);
+        cluster.start(2, closed);
+        cluster.awaitConnected(SocketNodes.ALL);
+        cluster.stop(3);
+        var removal = MembershipChange.from(cluster.node(1).status().membership())
+                .remove(new NodeId(3))
+                .force();
+
+        var unused =
+                cluster.node(1).changeMembership(removal, SocketNodes.TIMEOUT).join();
+
+        until("the marks", () -> isMarked(1) && isMarked(2));
+    }
+
+    @Test
+    @Tag("slow")
+    void aRestoredDirectoryIsClosedFromItsStart() throws IOException {
+        cluster.startAll(PLAIN);
+        cluster.close();
+        Path old = Files.move(cluster.directory(1), home.resolve("old"));
+        Backup.restore(old, cluster.directory(1), new ClusterId("shop2"), new NodeId(1));
+        NettyTransport transport = withSecret(cluster.transportBuilder()).build();
+
+        try (PaxosNode restored =
+                cluster.nodeBuilder(1, transport).cluster("shop2").start()) {
+            assertTrue(isMarked(restored.node().number()));
+        }
     }
 
     @Test

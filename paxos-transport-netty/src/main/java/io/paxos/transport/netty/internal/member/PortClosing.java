@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.internal.member;
 
 import io.netty.channel.group.ChannelGroup;
+import io.paxos.internal.base.InvalidSettingException;
 import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.transport.TlsMark;
 import io.paxos.model.NodeId;
@@ -19,6 +20,8 @@ import org.slf4j.Logger;
  * WAITING --all members are connected with TLS at once--> CLOSED --the mark is durable--> DONE
  * </pre>
  *
+ * <p>A port that a setting has closed takes the same steps, only for the mark.
+ *
  * <p>An earlier connection does not count. Suppose that B gets the secret and is rolled back, and then C gets it. A has
  * seen both with TLS, but must still admit B.
  *
@@ -32,6 +35,7 @@ public final class PortClosing {
     private final PeerLinks links;
     private final ChannelGroup accepted;
     private final TlsMark mark;
+    private boolean haveAllMembersMet;
     private volatile @Nullable String markFailure;
 
     private PortClosing(TransportContext local, MemberTls tls, PeerLinks links, ChannelGroup accepted, TlsMark mark) {
@@ -43,28 +47,40 @@ public final class PortClosing {
     }
 
     /**
-     * Returns whether the port demands TLS from its start, and records that in the directory.
+     * Returns whether the port demands TLS from its start. Records that at once only in a new directory. In any other,
+     * the setting may be a mistake, and the node must remain able to meet plain members.
      *
      * @param mark null if no node has provided its directory. A port with a secret is then closed at once
+     * @throws InvalidSettingException if the port has been closed, and the node has lost its credential
      */
     public static boolean isClosedFromStart(TransportSettings settings, @Nullable TlsMark mark) throws IOException {
         TlsSettings tls = settings.tls();
         boolean isClosed = tls != null
                 && tls.chosenMode() != TlsMode.OPTIONAL
                 && !(tls.insistsOnSecret() && mark != null && mark.mayHavePlainMembers());
-        if (mark != null && isClosed) {
+        if (mark == null) {
+            return isClosed;
+        }
+        if (isClosed && mark.isNewDirectory()) {
             mark.store();
-        } else if (mark != null && settings.chosenMode() == TlsMode.OFF) {
+        } else if (settings.chosenMode() == TlsMode.OFF) {
             mark.remove(); // A later return to the secret then needs no downtime.
+        } else if (tls == null && mark.exists()) {
+            throw new InvalidSettingException(
+                    "secret: missing, but the members of this directory use TLS. Give the node its secret or its"
+                            + " certificates again. To open the member port, set tlsMode to OFF",
+                    null,
+                    "secret",
+                    "tlsMode");
         }
         return isClosed;
     }
 
-    /** Returns null if the port is closed already, or a setting keeps it open. */
-    static @Nullable PortClosing beginIfOpen(
-            TransportContext local, PeerLinks links, ChannelGroup accepted, @Nullable TlsMark mark) {
+    /** Returns null if a setting keeps the port open, or the directory has the mark. */
+    static @Nullable PortClosing begin(
+            TransportContext local, PeerLinks links, ChannelGroup accepted, @Nullable TlsMark mark) throws IOException {
         MemberTls tls = local.tls();
-        if (tls == null || tls.isRequired() || !tls.insistsOnSecret() || mark == null) {
+        if (tls == null || !(tls.isRequired() || tls.insistsOnSecret()) || mark == null || mark.exists()) {
             return null;
         }
         PortClosing closing = new PortClosing(local, tls, links, accepted, mark);
@@ -74,18 +90,14 @@ public final class PortClosing {
 
     /** Takes the next step if it is due. Returns true at the end. May block. */
     private boolean advance() {
-        if (!tls.isRequired()) {
-            if (local.directory().otherMembers() == null || !awaitedMembers().isEmpty()) {
+        try {
+            if (!haveAllMembersMet && !hasEveryMemberTls()) {
                 return false;
             }
-            tls.require();
-            links.closePlainLinks();
-            accepted.forEach(channel -> channel.pipeline().fireUserEventTriggered(InboundConnection.Evicted.PLAIN));
-            LOG.info(
-                    "{}: all members have the secret, so the member port refuses plain TCP from now on",
-                    local.nodeName());
-        }
-        try {
+            haveAllMembersMet = true;
+            if (!tls.isRequired()) {
+                close();
+            }
             mark.store();
             markFailure = null;
             return true;
@@ -93,6 +105,17 @@ public final class PortClosing {
             markFailure = FailureText.of(failed);
             return false;
         }
+    }
+
+    private boolean hasEveryMemberTls() {
+        return local.directory().otherMembers() != null && awaitedMembers().isEmpty();
+    }
+
+    private void close() {
+        tls.require();
+        links.closePlainLinks();
+        accepted.forEach(channel -> channel.pipeline().fireUserEventTriggered(InboundConnection.Evicted.PLAIN));
+        LOG.info("{}: all members have the secret, so the member port refuses plain TCP from now on", local.nodeName());
     }
 
     private List<NodeId> awaitedMembers() {

@@ -63,6 +63,7 @@ public final class RunningTransport {
             own = settings.ownAddress(node);
             this.server = MemberPort.bind(own.select(), local, group, accepted, links, tlsFailures);
             requireClosed(settings, server);
+            this.closing = PortClosing.begin(local, links, accepted, mark);
         } catch (Throwable failed) {
             shutDown(settings, local, group, links);
             throw failed;
@@ -70,7 +71,6 @@ public final class RunningTransport {
         InetSocketAddress bound = (InetSocketAddress) server.localAddress();
         local.directory().advertise(settings.advertisedAddress(node, bound.getPort()));
         this.addressProblem = own.problemOf(bound.getAddress());
-        this.closing = PortClosing.beginIfOpen(local, links, accepted, mark);
         this.publicGroup = settings.selectedEpoll()
                 ? new SharedLoops(group, threads, "paxos-" + node + "-nio")
                 : Objects.requireNonNullElse(settings.givenGroup(), group);
