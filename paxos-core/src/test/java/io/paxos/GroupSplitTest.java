@@ -206,9 +206,8 @@ class GroupSplitTest {
                     .getMessage();
 
             assertTrue(
-                    message.matches(
-                            "the split of group 1 was cancelled, and nothing is lost: on n., the state machine's snapshot"
-                                    + " threw java.lang.IllegalStateException"),
+                    message.matches("the split of group 1 was cancelled, and nothing is lost: on n.,"
+                            + " the state machine's snapshot" + " threw java.lang.IllegalStateException"),
                     message);
             assertEquals(2, numberOf(host.forKey(HIGH).submitAndWait(bytes(HIGH), TIMEOUT)));
             fails.set(false);

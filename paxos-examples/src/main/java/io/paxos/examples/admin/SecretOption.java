@@ -4,9 +4,9 @@ package io.paxos.examples.admin;
 import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.internal.base.PlainText;
+import io.paxos.transport.netty.internal.connect.SmallFiles;
+import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -35,16 +35,17 @@ public final class SecretOption {
         String text = file != null ? read(file) : Objects.requireNonNullElse(System.getenv(VARIABLE), "");
         String secret = PlainText.trim(text);
         checkArgument(secret.matches("[!-~]*+"), "the secret must be one word of printable ASCII characters");
+        checkArgument(!ClusterSecret.appearsIn(secret), "the admin port needs the admin secret, not the cluster's");
         return secret;
     }
 
     static String read(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            return PlainText.decode(in.readNBytes(FILE_BYTES_MAX));
+        try {
+            return PlainText.decode(SmallFiles.read(file, FILE_BYTES_MAX));
         } catch (IllegalArgumentException otherEncoding) {
             throw new IllegalArgumentException(file + ": " + otherEncoding.getMessage(), otherEncoding);
         } catch (IOException unreadable) {
-            throw new IllegalArgumentException("cannot read the secret from " + file + ": " + unreadable, unreadable);
+            throw new IllegalArgumentException("cannot read the secret: " + unreadable.getMessage(), unreadable);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.paxos.PaxosException;
 import io.paxos.examples.admin.JsonLogLayout;
 import io.paxos.examples.kv.Main.OperatorException;
 import io.paxos.examples.lockcli.ServeCommand;
+import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -52,7 +53,7 @@ record FailureReporter(ArgumentFiles arguments, OptionVariables variables)
 
     private void print(CommandLine command, String reason, @Nullable Exception bug) {
         PrintWriter err = command.getErr();
-        String line = command.getCommandSpec().qualifiedName() + ": " + reason;
+        String line = command.getCommandSpec().qualifiedName() + ": " + ClusterSecret.hideIn(reason);
         if (isJsonRequested()) {
             err.print(jsonOf(line, bug));
         } else if (bug == null) {

@@ -27,7 +27,7 @@ public record LockServer(PaxosNode node, NettyClientEndpoint endpoint) implement
         return nodeOf(clusterName, id, members, directory, NettyTransportBuilder::build);
     }
 
-    /** @param newTransport adds settings such as the cluster's secret, and builds the transport */
+    /** Returns the builder of a node. {@code newTransport} adds settings such as the secret, and builds. */
     public static NodeBuilder nodeOf(
             String clusterName,
             NodeId id,

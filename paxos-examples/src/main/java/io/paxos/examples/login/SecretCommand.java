@@ -8,7 +8,9 @@ import io.paxos.examples.cli.Subcommand;
 import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import io.paxos.transport.netty.internal.tls.SecretSource;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,13 +43,26 @@ public final class SecretCommand extends Subcommand implements Callable<Integer>
         checkFlag(existing != null || !isPem, "--pem needs --public");
         String text = existing == null ? ClusterSecret.generate() : publicPartOf(existing);
         if (file != null) {
-            SecretText.create(file, text + "\n", "keep it, or choose another file");
+            write(file, text + "\n");
         } else {
             out().println(text);
             // System.out hides its failures from the writer around it.
             checkIo(!out().checkError() && !System.out.checkError(), "cannot write to standard output");
         }
         return 0;
+    }
+
+    private void write(Path target, String line) throws IOException {
+        if (existing == null) {
+            SecretText.create(target, line, "keep it, or choose another file");
+            return;
+        }
+        checkIo(!Files.exists(target), target + ": exists already; write the public part to a new file");
+        try {
+            Files.writeString(target, line, StandardOpenOption.CREATE_NEW); // Clients of other users may read it.
+        } catch (IOException failed) {
+            throw SecretText.cannotWrite(target, failed);
+        }
     }
 
     private String publicPartOf(Path secretFile) throws IOException {

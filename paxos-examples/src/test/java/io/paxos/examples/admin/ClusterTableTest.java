@@ -71,7 +71,7 @@ class ClusterTableTest {
                 "node:n3\nreasons:kept the old users: x\nrestart_hazards:tls_refused=yes,users_rejected=no");
 
         assertEquals(
-                List.of("n3 expects TLS to fail after a restart: correct the certificates or CA files"),
+                List.of("n3 expects TLS to fail after a restart: correct the secret, the certificates or CA files"),
                 new Voters(node).restartObstacles(voter -> true));
     }
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,26 @@ class SecretOptionTest {
     @Test
     void aByteOrderMarkIsIgnored() throws IOException {
         assertEquals("word\r\n", SecretOption.read(Files.writeString(home.resolve("secret"), "\ufeffword\r\n")));
+    }
+
+    @Test
+    void aSecretInPlaceOfItsFileIsNotShown() {
+        for (String secret : List.of("0f3a9c41d27be8650f3a9c41d27be865", "/k9+Zx/Q2mT0aVb7Lr1Ye5Hw8NcU3sDp")) {
+            assertEquals(
+                    "cannot read the secret: no such file; expected the name of a file, and not its content",
+                    assertThrows(IllegalArgumentException.class, () -> SecretOption.read(Path.of(secret)))
+                            .getMessage());
+        }
+    }
+
+    @Test
+    void aMissingFileIsNamed() {
+        for (Path file : List.of(Path.of("admin.secret"), home.resolve("unmounted/admin"))) {
+            assertEquals(
+                    "cannot read the secret: " + file + ": no such file",
+                    assertThrows(IllegalArgumentException.class, () -> SecretOption.read(file))
+                            .getMessage());
+        }
     }
 
     @Test

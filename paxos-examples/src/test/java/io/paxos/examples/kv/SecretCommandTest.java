@@ -44,6 +44,11 @@ class SecretCommandTest {
     }
 
     @Test
+    void aMisplacedSecretIsNotShown() throws IOException {
+        CommandRun.of("secret", ClusterSecret.generate()).assertFailed(2, "'paxos-secret-...'");
+    }
+
+    @Test
     void thePublicPartNamesEachEntryInBothFormats() throws IOException {
         String two = ClusterSecret.generate() + "\n" + ClusterSecret.generate();
         Path file = Files.writeString(home.resolve("cluster.secret"), two);
@@ -69,7 +74,8 @@ class SecretCommandTest {
         start(command)
                 .assertFailed(
                         4,
-                        "`paxos-kv secret --out cluster.secret`, and give the same file to each node with --cluster-secret-file");
+                        "`paxos-kv secret --out cluster.secret`, and give the same file to each node"
+                                + " with --cluster-secret-file");
         Path file = home.resolve("cluster.secret");
         start(command, "--cluster-secret-file=" + file)
                 .assertFailed(4, "--cluster-secret-file: " + file + ": no such file");

@@ -28,9 +28,10 @@ class ListenersIT {
     private static final List<String> MODULES =
             List.of("paxos-core", "paxos-core/simulation", "paxos-transport-netty", "paxos-examples");
 
-    private static final Pattern OPENS_A_PORT = Pattern.compile(
-            "new ServerBootstrap\\b|ServerSocket(Factory|Channel)?\\.(open|get)"
-                    + "|new ServerSocket\\b|createServerSocket|\\bHttps?Server\\b|Datagram(Socket|Channel)|JMXConnectorServer");
+    private static final Pattern OPENS_A_PORT =
+            Pattern.compile("new ServerBootstrap\\b|ServerSocket(Factory|Channel)?\\.(open|get)"
+                    + "|new ServerSocket\\b|createServerSocket|\\bHttps?Server\\b"
+                    + "|Datagram(Socket|Channel)|JMXConnectorServer");
 
     private static final List<String> ISOLATED = List.of(
             "unshare", "--map-root-user", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc");

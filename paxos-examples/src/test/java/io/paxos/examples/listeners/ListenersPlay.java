@@ -30,7 +30,8 @@ final class ListenersPlay {
         HOST("server --port 7001 --client-port 7401 --groups 2 --replicas 1" + ALONE, EnumSet.allOf(Listener.class)),
         LOCKS("lock serve --port 7401" + ALONE, EnumSet.of(Listener.MEMBERS, Listener.CLIENTS, Listener.ADMIN)),
         WITNESS(
-                "witness --id n1 --cluster n1=%s:7101,n2=127.0.0.1:7102,n3=127.0.0.1:7103 --cluster-name shop --admin-port 8001",
+                "witness --id n1 --cluster n1=%s:7101,n2=127.0.0.1:7102,n3=127.0.0.1:7103"
+                        + " --cluster-name shop --admin-port 8001",
                 EnumSet.of(Listener.MEMBERS, Listener.ADMIN));
 
         private final String arguments;
@@ -100,7 +101,8 @@ final class ListenersPlay {
                         "--new-password-file=" + home.resolve("password"))
                 .assertSucceeded();
         Process unused = machine.start(program.arguments.formatted(ServerMachine.ADDRESS)
-                + " --data second --cluster-secret-file cluster.secret --admin-host 0.0.0.0 --admin-secret-file admin.secret"
+                + " --data second --cluster-secret-file cluster.secret --admin-host 0.0.0.0"
+                + " --admin-secret-file admin.secret"
                 + (program.listeners.contains(Listener.CLIENTS) ? " --host 0.0.0.0 --users users.txt" : ""));
         awaitSockets("reachable");
         store();

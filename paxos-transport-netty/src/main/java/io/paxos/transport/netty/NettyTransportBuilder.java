@@ -109,12 +109,12 @@ public final class NettyTransportBuilder {
     }
 
     /**
-     * Sets the cluster's secret, with which members recognize each other and encrypt. All nodes get the same value, from
-     * {@code paxos-kv secret}. The node's ports for clients use it too. A port that other machines can reach needs a
-     * secret, {@linkplain #tls(TlsFiles) own certificates}, or an explicit {@link #tlsMode}.
+     * Sets the cluster's secret, with which members recognize each other and encrypt. All nodes get the same value,
+     * from {@code paxos-kv secret}. The node's ports for clients use it too. A port that other machines can reach needs
+     * a secret, {@linkplain #tls(TlsFiles) own certificates}, or an explicit {@link #tlsMode}.
      *
-     * <p>Default, unless own certificates are set: the environment variable {@code PAXOS_SECRET}, or the file that {@code
-     * PAXOS_SECRET_FILE} names.
+     * <p>Default, unless own certificates are set: the environment variable {@code PAXOS_SECRET}, or the file that
+     * {@code PAXOS_SECRET_FILE} names.
      *
      * @param value one secret, or several between commas or line ends. The first one signs, and all are trusted
      */

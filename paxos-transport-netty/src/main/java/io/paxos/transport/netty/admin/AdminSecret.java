@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.internal.base.PlainText;
 import io.paxos.internal.base.Sha256;
+import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import java.security.MessageDigest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +27,10 @@ final class AdminSecret {
     AdminSecret(@Nullable String text) {
         if (text == null || PLACEHOLDER.matcher(text).find()) {
             throw new IllegalArgumentException("secret: it is null or an unresolved placeholder; set its variable");
+        }
+        if (ClusterSecret.appearsIn(text)) {
+            throw new IllegalArgumentException("secret: this is the cluster's secret or its public part, but the admin"
+                    + " secret must be another value; create one with `openssl rand -hex 16`");
         }
         String secret = PlainText.trim(text);
         if (!VALID.matcher(secret).matches()) {

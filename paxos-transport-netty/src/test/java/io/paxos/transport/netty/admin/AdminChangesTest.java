@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.StateMachine;
 import io.paxos.internal.facade.node.DetailedStatus;
 import io.paxos.testing.TestCluster;
+import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -119,6 +120,16 @@ class AdminChangesTest {
                     .secret(weak));
             assertTrue(refusal.getMessage().startsWith("secret: must be 16 to 1,024"), refusal::toString);
             assertTrue(weak.isEmpty() || !refusal.getMessage().contains(weak));
+        }
+    }
+
+    @Test
+    void neitherPartOfTheClusterSecretCanBeTheAdminSecret() throws IOException {
+        String secret = ClusterSecret.generate();
+        for (String part : List.of(secret, ClusterSecret.parse("test", secret).publicPart())) {
+            var refusal = assertThrows(IllegalArgumentException.class, () -> AdminServer.on("::1", 0)
+                    .secret(part));
+            assertTrue(refusal.getMessage().startsWith("secret: this is the cluster's secret"), refusal::toString);
         }
     }
 

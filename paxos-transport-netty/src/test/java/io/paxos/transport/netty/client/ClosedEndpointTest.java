@@ -309,7 +309,7 @@ class ClosedEndpointTest {
     @Test
     void secretInPlaceOfAFileIsNotShown() {
         assertEquals(
-                "trustFile: expected the name of a file, but got its content",
+                "trustFile: no such file; expected the name of a file, and not its content",
                 assertThrows(IllegalArgumentException.class, () -> PaxosClient.builder()
                                 .trustFile(Path.of(secret)))
                         .getMessage());

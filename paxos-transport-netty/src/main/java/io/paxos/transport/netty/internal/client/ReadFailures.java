@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.internal.client;
 
 import io.paxos.ReadRefusal;
+import io.paxos.internal.base.PlainText;
 import io.paxos.transport.netty.client.RemoteReadException;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ public final class ReadFailures {
         boolean isTransient =
                 reason != ReadRefusal.TOO_LARGE && reason != ReadRefusal.THREW && reason != ReadRefusal.KEY_MOVED;
         return new RemoteReadException(
-                reason == null ? ReadRefusal.FAILED : reason, reason + ": " + detail, isTransient);
+                reason == null ? ReadRefusal.FAILED : reason, reason + ": " + PlainText.oneLine(detail), isTransient);
     }
 
     /** Returns the failure of a request that no node allows, because of the login or because none serves its log. */

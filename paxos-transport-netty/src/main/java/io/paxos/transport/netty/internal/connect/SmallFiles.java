@@ -11,14 +11,15 @@ import java.util.regex.Pattern;
 
 /** Reads files that an operator supplies, such as certificates and passwords. */
 public final class SmallFiles {
-    /** A cluster's secret or its public part, in place of a file's name. */
-    private static final Pattern SECRET = Pattern.compile("paxos-(secret|public)-[\\w-]{100}");
+    private static final Pattern EXTENSION = Pattern.compile("\\.\\w{1,10}$");
 
     private SmallFiles() {}
 
-    /** Returns the whole content. The message of a failure begins with the file's name, unless that is a secret. */
+    /** Returns the whole content. The message of a failure begins with the file's name, unless that may be a secret. */
     public static byte[] read(Path file, int bytesMax) throws IOException {
-        checkIo(!SECRET.matcher(file.toString()).find(), "expected the name of a file, but got its content");
+        checkIo(
+                Files.exists(file) || looksLikeAName(file),
+                "no such file; expected the name of a file, and not its content");
         checkIo(!Files.notExists(file), file + ": no such file");
         checkIo(Files.isReadable(file), file + ": permission denied");
         checkIo(!Files.isDirectory(file), file + ": is a directory");
@@ -30,5 +31,13 @@ public final class SmallFiles {
         }
         checkIo(content.length <= bytesMax, file + ": is larger than " + bytesMax + " bytes");
         return content;
+    }
+
+    /** An operator may give a password or a secret in place of its file. No message must then quote it. */
+    private static boolean looksLikeAName(Path file) {
+        Path top = file.getNameCount() > 1 ? file.subpath(0, 1) : null;
+        return EXTENSION.matcher(file.toString()).find()
+                || (top != null
+                        && Files.isDirectory(file.isAbsolute() ? file.getRoot().resolve(top) : top));
     }
 }

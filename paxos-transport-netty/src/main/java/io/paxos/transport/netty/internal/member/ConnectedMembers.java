@@ -137,7 +137,7 @@ final class ConnectedMembers {
 
     private static String describe(NodeId peer, String refusal) {
         return "TLS with " + peer + " will fail after the next restart or reconnect: " + refusal
-                + "; correct the certificates or CA files before you restart a node";
+                + "; correct the secret, or the certificates and CA files, before you restart a node";
     }
 
     /** Prefers the outbound connection, because only that has an address for a probe. */

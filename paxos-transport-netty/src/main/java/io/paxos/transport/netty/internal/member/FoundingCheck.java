@@ -68,7 +68,8 @@ public final class FoundingCheck {
             remember(
                     sender,
                     sender + " at " + remote + " belongs to a cluster that this new node has not reached at the"
-                            + " addresses of its own peers, so it is refused. If that cluster is the right one, correct the list of peers");
+                            + " addresses of its own peers, so it is refused."
+                            + " If that cluster is the right one, correct the list of peers");
             return new Refusal(
                     Reason.NOT_CONFIRMED, "it is new, and has not reached this cluster at its own list of peers");
         }

@@ -71,7 +71,7 @@ public record Voters(InfoFields node) {
 
     private static String describe(RestartHazard hazard) {
         return switch (hazard) {
-            case TLS_REFUSED -> "expects TLS to fail after a restart: correct the certificates or CA files";
+            case TLS_REFUSED -> "expects TLS to fail after a restart: correct the secret, the certificates or CA files";
             case USERS_REJECTED -> "cannot start with its users file: correct the file";
             case TLS_FILES_REJECTED -> "has rejected its TLS files, and a restart would use them: correct the files";
         };

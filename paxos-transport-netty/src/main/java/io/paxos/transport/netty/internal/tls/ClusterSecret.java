@@ -42,6 +42,8 @@ public final class ClusterSecret {
     private static final int ENTRIES_MAX = 16;
     private static final String SECRET_PREFIX = "paxos-secret-";
     private static final String PUBLIC_PREFIX = "paxos-public-";
+    private static final String SECRET_PREFIX_IN_BASE64 = "cGF4b3Mtc2VjcmV0";
+    private static final Pattern ENTRY = Pattern.compile("paxos-(secret|public)-[\\w.-]{100,}+");
     private static final Pattern SEPARATOR = Pattern.compile("[\\s,]+");
 
     // No clock, however wrong, makes a certificate invalid. RFC 5280 reserves the second date for "never expires".
@@ -70,7 +72,7 @@ public final class ClusterSecret {
         }
     }
 
-    /** @param origin begins the message of a failure, such as a file's name */
+    /** Reads the entries of a secret. The message of a failure begins with the origin, such as a file's name. */
     public static ClusterSecret parse(String origin, String text) throws IOException {
         List<X509Certificate> cas = new ArrayList<>();
         List<PrivateKey> keys = new ArrayList<>();
@@ -78,10 +80,7 @@ public final class ClusterSecret {
             checkIo(
                     !entry.startsWith(PUBLIC_PREFIX),
                     origin + ": holds the public part, which is for clients; a node needs the secret itself");
-            checkIo(
-                    entry.startsWith(SECRET_PREFIX),
-                    origin + ": holds text that does not begin with " + SECRET_PREFIX + ". A secret is no password, and"
-                            + " has no line break inside; create one with `" + COMMAND + "`");
+            checkIo(entry.startsWith(SECRET_PREFIX), origin + ": " + whyNoSecret(text));
             String[] fields = entry.substring(SECRET_PREFIX.length()).split("\\.", -1);
             try {
                 checkIo(fields.length == 2, "no key");
@@ -99,6 +98,28 @@ public final class ClusterSecret {
             }
         }
         return new ClusterSecret(cas, keys.get(0));
+    }
+
+    private static String whyNoSecret(String text) {
+        if (text.contains(SECRET_PREFIX)) {
+            return "holds other text besides the secret, such as quotes, a comment or a line break; keep only the"
+                    + " line that begins with " + SECRET_PREFIX;
+        }
+        if (text.contains(SECRET_PREFIX_IN_BASE64)) {
+            return "holds the secret in Base64, as Kubernetes shows it; decode it first";
+        }
+        return "holds text that does not begin with " + SECRET_PREFIX + ". A secret is no password. Use the one of the"
+                + " other nodes, or create one for a new cluster with `" + COMMAND + "`";
+    }
+
+    /** Returns whether the text contains a secret or a public part, intact or not. */
+    public static boolean appearsIn(String text) {
+        return ENTRY.matcher(text).find();
+    }
+
+    /** Hides each secret in a message that may quote a misplaced argument. */
+    public static String hideIn(String message) {
+        return ENTRY.matcher(message).replaceAll("paxos-$1-...");
     }
 
     /** Returns the certificates that a client trusts. Refuses the secret itself, so that no client is given it. */

@@ -42,7 +42,7 @@ public final class SecretSource {
         this.text = text;
     }
 
-    /** @param name stands for the value in messages, such as the name of a setting */
+    /** Returns a fixed source. Messages show the name in place of the value. */
     public static SecretSource ofText(String name, String value) {
         return new SecretSource(name, () -> value);
     }
@@ -61,7 +61,14 @@ public final class SecretSource {
         }
         checkIo(value == null, VARIABLE + " and " + FILE_VARIABLE + " are both set; remove one");
         checkIo(!PlainText.trim(file).isEmpty(), FILE_VARIABLE + ": is empty");
-        return Optional.of(ofFile(Path.of(PlainText.trim(file))));
+        Path path = Path.of(PlainText.trim(file));
+        return Optional.of(new SecretSource(path.toString(), () -> {
+            try {
+                return readText(path);
+            } catch (IOException unreadable) {
+                throw new IOException(FILE_VARIABLE + ": " + unreadable.getMessage(), unreadable);
+            }
+        }));
     }
 
     /** Reads a file with a secret or its public part. */
@@ -73,7 +80,7 @@ public final class SecretSource {
         }
     }
 
-    /** @throws IOException with a message that names the source and the reason */
+    /** Reads the secret. The message of a failure names the source and the reason. */
     public ClusterSecret read() throws IOException {
         return ClusterSecret.parse(name, text.read());
     }

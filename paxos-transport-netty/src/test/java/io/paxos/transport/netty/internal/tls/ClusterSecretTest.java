@@ -20,6 +20,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -63,12 +64,19 @@ class ClusterSecretTest {
     @Test
     void eachMistakeGetsItsReasonAndNoPartOfTheText() throws IOException {
         String damaged = "x: the secret is incomplete or damaged; copy the whole line again";
-        String noSecret = "x: holds text that does not begin with paxos-secret-. A secret is no password, and has no"
-                + " line break inside; create one with `paxos-kv secret --out cluster.secret`";
+        String noSecret = "x: holds text that does not begin with paxos-secret-. A secret is no password. Use the one"
+                + " of the other nodes, or create one for a new cluster with `paxos-kv secret --out cluster.secret`";
+        String surrounded = "x: holds other text besides the secret, such as quotes, a comment or a line break; keep"
+                + " only the line that begins with paxos-secret-";
         String keyOfSecond = second.substring(second.indexOf('.'));
 
         assertEquals("x: is empty", refusalOf(" \n"));
         assertEquals(noSecret, refusalOf("correct-horse-battery-staple"));
+        assertEquals(surrounded, refusalOf('"' + first + '"'));
+        assertEquals(surrounded, refusalOf("# production\n" + first));
+        assertEquals(
+                "x: holds the secret in Base64, as Kubernetes shows it; decode it first",
+                refusalOf(Base64.getEncoder().encodeToString(first.getBytes(StandardCharsets.US_ASCII))));
         assertEquals(damaged, refusalOf(first.substring(0, 80) + "\n" + first.substring(80)));
         assertEquals(damaged, refusalOf(first.substring(0, first.length() - 5)));
         assertEquals(damaged, refusalOf(first.substring(0, first.indexOf('.')) + keyOfSecond));
