@@ -4,6 +4,7 @@ package io.paxos.internal.node.runtime;
 import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.model.DurableState;
+import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.apply.InFlightGuard;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.driver.DriverStatus;
@@ -41,6 +42,7 @@ import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.transport.Introduction;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
@@ -257,14 +259,22 @@ final class NodeAssembly {
         return seen.isReady() && callbacks.areBlocked() ? ServiceState.CALLBACKS_BLOCKED : seen;
     }
 
+    /** Returns whether the directory is new or restored, or its node has always been alone. */
+    private boolean hasMetNoMember() {
+        Founding founding = recovered.founding();
+        return founding == null
+                || (recovered.history() == null
+                        && founding.membership().voters().equals(List.of(recovered.self()))
+                        && founding.membership().learners().isEmpty());
+    }
+
     /** Opens the transport and starts the threads. After a failure, the caller must shut the node down. */
     void startThreads() throws IOException {
         threads.get(ThreadRole.STOP).start();
         if (settings.startMode().mayJoin()) {
             TransportExtensions.of(components.transport()).joining();
         }
-        boolean isNew = recovered.founding() == null || recovered.boot() == 1;
-        TransportExtensions.of(components.transport()).useMark(new TlsMark(components.directory(), isNew));
+        TransportExtensions.of(components.transport()).useMark(new TlsMark(components.directory(), hasMetNoMember()));
         components.transport().start(new Introduction(settings.cluster(), recovered.self(), recovered.boot()), inbox);
         TransportExtensions.of(components.transport())
                 .advertisedAddress()
