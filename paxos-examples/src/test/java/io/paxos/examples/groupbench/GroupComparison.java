@@ -2,6 +2,7 @@
 package io.paxos.examples.groupbench;
 
 import io.paxos.examples.groupbench.MeasuredSystem.ClusterShape;
+import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +88,9 @@ public final class GroupComparison {
     private static Testbed startOwn(GroupComparisonOptions options, Path home, int system) throws IOException {
         List<String> command = commandOf(options, System.getProperty("java.class.path"), ownMainClass(options));
         command.add(1, "-D" + PaxosReplicas.BULK_PROPERTY + "=" + options.foundsInBulk);
+        if (options.usesSecret) {
+            command.add(1, "-D" + PaxosSystem.SECRET_PROPERTY + "=" + ClusterSecret.generate());
+        }
         return new Testbed(
                 home,
                 command,

@@ -84,6 +84,9 @@ final class GroupComparisonOptions {
     @Option(names = "--other-unshared", description = "Adds the system 'other': this library with sharedForce(false).")
     boolean isOtherUnshared;
 
+    @Option(names = "--secret", description = "The members of 'paxos' use a secret. Adds the plain system 'other'.")
+    boolean usesSecret;
+
     @Option(names = "--bulk", description = "For founding: the system 'paxos' sets dormantAtFounding.")
     boolean foundsInBulk;
 
@@ -110,7 +113,7 @@ final class GroupComparisonOptions {
     }
 
     boolean hasOther() {
-        return otherJar != null || isOtherUnshared || !otherJvm.isEmpty();
+        return otherJar != null || isOtherUnshared || usesSecret || !otherJvm.isEmpty();
     }
 
     boolean comparesPeers() {

@@ -4,7 +4,6 @@ package io.paxos.examples.groupbench;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.internal.facade.RunningServers;
-import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,9 +28,7 @@ final class PaxosLogSystem implements MeasuredSystem {
                 .voters("n1", "n2", "n3")
                 .directory(directory)
                 .formatIfEmpty(true)
-                .transport(NettyTransport.builder()
-                        .peers(PaxosSystem.peersOf(shape))
-                        .build())
+                .transport(PaxosSystem.transportOf(shape))
                 .stateMachine(machine)
                 .start();
         NettyClientEndpoint endpoint = NettyClientEndpoint.on(ADDRESS, PaxosSystem.clientPort(shape, server))

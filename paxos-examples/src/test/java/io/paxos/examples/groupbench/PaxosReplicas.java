@@ -13,7 +13,6 @@ import io.paxos.examples.groupbench.MeasuredSystem.MeasuredServer;
 import io.paxos.internal.facade.NodeTimings;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.facade.ServerMeters;
-import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,9 +45,7 @@ final class PaxosReplicas implements MeasuredServer {
                 .formatIfEmpty(true)
                 .sharedForce(!Boolean.getBoolean(UNSHARED_PROPERTY))
                 .leaderWait(Duration.ofSeconds(2))
-                .transport(NettyTransport.builder()
-                        .peers(PaxosSystem.peersOf(shape))
-                        .build());
+                .transport(PaxosSystem.transportOf(shape));
         Duration heartbeat = Duration.ofMillis(shape.heartbeatMillis());
         if (!heartbeat.isZero()) {
             builder.eachReplica(replica ->

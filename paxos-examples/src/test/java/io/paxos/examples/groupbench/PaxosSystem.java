@@ -2,11 +2,14 @@
 package io.paxos.examples.groupbench;
 
 import io.paxos.Outcome;
+import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -14,6 +17,7 @@ import java.util.stream.IntStream;
 
 /** This library, through its public API. */
 final class PaxosSystem implements MeasuredSystem {
+    static final String SECRET_PROPERTY = "groups.secret";
 
     public static void main(String[] arguments) {
         new WorkerCommands(new PaxosSystem()).serve();
@@ -39,6 +43,12 @@ final class PaxosSystem implements MeasuredSystem {
         return connect(shape, client -> IntStream.rangeClosed(1, shape.groups())
                 .mapToObj(client::log)
                 .toList());
+    }
+
+    static NettyTransport transportOf(ClusterShape shape) {
+        NettyTransportBuilder transport = NettyTransport.builder().peers(peersOf(shape));
+        Optional.ofNullable(System.getProperty(SECRET_PROPERTY)).ifPresent(transport::secret);
+        return transport.build();
     }
 
     /** @param viewsOf returns the client of each group */
