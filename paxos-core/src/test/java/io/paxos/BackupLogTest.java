@@ -204,10 +204,29 @@ final class BackupLogTest {
 
         Files.write(file, Arrays.copyOf(newer, newer.length - 1));
         assertEquals(copy("empty"), Backup.verify(file));
-        assertEquals(List.of("replacing " + file + ", which holds no intact backup"), warnings);
+        Path kept = home.toRealPath().resolve("file.damaged.kept");
+        assertEquals(List.of("the last backup is damaged, and is now " + kept), warnings);
+        assertArrayEquals(Arrays.copyOf(newer, newer.length - 1), Files.readAllBytes(kept));
 
         refusal = assertThrows(IOException.class, () -> copy("lost")).getMessage();
         assertTrue(refusal.contains("another cluster that is also named shop"), "a lower slot stays too: " + refusal);
+    }
+
+    @Test
+    void aFileThatIsNoBackupIsNeverReplaced() throws Exception {
+        Path file = home.resolve("file");
+        try (PaxosNode node = start("n1", "shop", new Digest())) {
+            write(node, 1, 10);
+            for (byte[] other : List.of(new byte[] {'x', '\n'}, new byte[100_000])) {
+                Files.write(file, other);
+
+                String refusal =
+                        assertThrows(IOException.class, () -> copy("n1")).getMessage();
+
+                assertTrue(refusal.contains("exists, and is no backup"), refusal);
+                assertArrayEquals(other, Files.readAllBytes(file));
+            }
+        }
     }
 
     @Test

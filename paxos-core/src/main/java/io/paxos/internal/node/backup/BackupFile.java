@@ -94,10 +94,8 @@ public final class BackupFile {
             throw new IOException(backup + " is not a regular file"
                     + (Files.isDirectory(file) ? "" : "; a pipe cannot be read, so save the backup to a file first"));
         }
-        try (InputStream in = Files.newInputStream(file)) {
-            String kind = otherKindOf(in.readNBytes(START_BYTES));
-            checkIo(kind == null, backup + " is not a backup: " + kind);
-        }
+        String kind = otherKindOf(file);
+        checkIo(kind == null, backup + " is not a backup: " + kind);
         SnapshotSource source = openUnchecked(file.toRealPath());
         if (source.meta().chain() == SnapshotMeta.WITNESS_CHAIN) {
             source.close();
@@ -109,6 +107,13 @@ public final class BackupFile {
     static SnapshotSource openUnchecked(Path absolute) throws SnapshotException {
         return SnapshotSource.open(
                 new FileStorage(Objects.requireNonNull(absolute.getParent())), String.valueOf(absolute.getFileName()));
+    }
+
+    /** Like {@link #otherKindOf(byte[])}, for the start of this file. */
+    static @Nullable String otherKindOf(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return otherKindOf(in.readNBytes(START_BYTES));
+        }
     }
 
     /** Describes a file that begins with these bytes. Returns null for a backup, even a damaged or truncated one. */

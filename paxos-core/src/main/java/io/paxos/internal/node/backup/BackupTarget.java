@@ -20,10 +20,13 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The file that a backup creates or replaces. An intact backup stays if it is newer, or of another cluster. */
+/** The file that a backup creates or replaces. Only an intact, older backup of the cluster is replaced. */
 public final class BackupTarget {
     /** Distinguishes the temporary files of this process from those of other hosts in a shared directory. */
     private static final UUID PROCESS = UUID.randomUUID();
+
+    /** The new name of a file that a backup does not replace, and the warning that precedes that name. */
+    record Kept(Path file, String warning) {}
 
     private final Path name;
 
@@ -73,19 +76,22 @@ public final class BackupTarget {
     }
 
     /**
-     * Throws if the present file belongs to another cluster, is newer than the replacement, or is unreadable.
+     * Throws if the present file is no backup, belongs to another cluster, is newer, or is unreadable.
      *
-     * @return the name under which the present file must be kept, or null if the replacement covers it
+     * @return where the present file must be kept, or null if the replacement covers it
      */
     @Nullable
-    Path requireReplaceable(SnapshotMeta replacement, BackupObserver observer) throws IOException {
+    Kept requireReplaceable(SnapshotMeta replacement) throws IOException {
         if (Files.notExists(file)) {
             return null;
         }
         try (SnapshotSource present = BackupFile.openUnchecked(file)) {
             SnapshotMeta old = present.meta();
             if (isOfRestoredGroup(replacement, old)) {
-                return file.resolveSibling(file.getFileName() + "." + old.slot() + ".kept");
+                // It may hold commands that the restore has discarded.
+                return new Kept(
+                        sibling(Long.toString(old.slot())),
+                        "the group was restored since the last backup, which is now ");
             }
             if (!old.founding().equals(replacement.founding()) && !isOfRestoredGroup(old, replacement)) {
                 present.verify(bytes -> {});
@@ -104,10 +110,17 @@ public final class BackupTarget {
                         unusable);
             }
             if (Files.size(file) > 0) {
-                observer.warning("replacing " + name + ", which holds no intact backup");
+                checkIo(
+                        BackupFile.otherKindOf(file) == null,
+                        name + " exists, and is no backup; choose another file, or delete this one");
+                return new Kept(sibling("damaged"), "the last backup is damaged, and is now ");
             }
         }
         return null;
+    }
+
+    private Path sibling(String label) {
+        return file.resolveSibling(file.getFileName() + "." + label + ".kept");
     }
 
     /** A restored group keeps its name, and continues at a slot that no log reaches without a restore. */
@@ -132,10 +145,10 @@ public final class BackupTarget {
 
     /** Checks again, because another job may have written the file meanwhile. Then replaces it atomically. */
     void replaceWith(Path temporary, SnapshotMeta replacement, BackupObserver observer) throws IOException {
-        Path kept = requireReplaceable(replacement, observer);
-        if (kept != null) { // It may hold commands that the restore has discarded.
-            PortableFiles.renameOutput(file, kept);
-            observer.warning("the group was restored since the last backup, which is now " + kept);
+        Kept kept = requireReplaceable(replacement);
+        if (kept != null) {
+            PortableFiles.renameOutput(file, kept.file());
+            observer.warning(kept.warning() + kept.file());
         }
         PortableFiles.renameOutput(temporary, file);
         new FileStorage(directory).force();

@@ -94,7 +94,7 @@ public final class BackupWriter {
     public SnapshotId writeToFile(Path directory, Path path) throws IOException {
         BackupTarget target = new BackupTarget(path, directory);
         return copyNewest(target.directory, (content, header) -> {
-            target.requireReplaceable(header, warning -> {}); // fails before a long copy
+            target.requireReplaceable(header); // fails before a long copy
             Path temporary = target.createTemporary();
             try (OutputStream out = new StorageOutputStream(
                     new ChannelFile(PortableFiles.open(temporary, Set.of(StandardOpenOption.WRITE))))) {
