@@ -100,6 +100,11 @@ public final class RunningNode implements RunningServer {
         return runtime;
     }
 
+    /** See {@link NodeRuntime#fail}. */
+    public void fail(String activity, Throwable cause) {
+        runtime.fail(activity, cause);
+    }
+
     public GroupRules rules() {
         return rules;
     }

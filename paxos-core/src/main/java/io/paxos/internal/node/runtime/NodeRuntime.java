@@ -477,6 +477,11 @@ public final class NodeRuntime {
         return parts.journalTasks.isMarkedAsCopy();
     }
 
+    /** Stops the node because a part outside this runtime has failed. The activity begins the reason. */
+    public void fail(String activity, Throwable cause) {
+        parts.stop.fail(activity, cause);
+    }
+
     /** Marks the directory as a copy, and stops the node. A host does this if one of its replicas proves to be one. */
     public void stopAsCopy(String reason) {
         parts.components.journal().markAsCopy();

@@ -5,7 +5,6 @@ import io.paxos.Outcome;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
-import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.tables.batch.CallEnd;
@@ -15,7 +14,6 @@ import io.paxos.internal.tables.state.TableReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -23,12 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /** Everything that runs for the tables of one node, from its start until its end. Thread-safe. */
 public final class TableRuntime {
-    private static final Logger LOG = Loggers.of(TableRuntime.class);
-
     private static final long TICK_MILLIS = 20;
     private static final long IDLE_TICK_MILLIS = 1_000;
 
@@ -42,7 +37,6 @@ public final class TableRuntime {
 
     private volatile boolean isTimerIdle;
     private volatile boolean isStopped;
-    private volatile @Nullable String failure;
 
     /** Guarded by this object's monitor. */
     private @Nullable CompletableFuture<Boolean> firstRead;
@@ -154,13 +148,13 @@ public final class TableRuntime {
         }
     }
 
-    /** The batcher may be inconsistent after such an error. Reads and the replica itself continue to work. */
+    /** The batcher may be inconsistent after such an error. A node that only read would still attract updates. */
     private void fail(Throwable thrown) {
-        String reason = "the updates of tables have stopped on this node ("
-                + thrown.getClass().getName() + "); restart it";
-        failure = reason;
-        stop(Outcome.Reason.FAILED, reason);
-        LOG.error("{}: the updates of tables have stopped on this node; restart it", node.node(), thrown);
+        RunningServers.of(node).fail("the updates of tables have stopped", thrown);
+        stop(
+                Outcome.Reason.FAILED,
+                "the updates of tables have stopped on this node ("
+                        + thrown.getClass().getName() + ")");
     }
 
     /** Ends all updates and threads. Never blocks. */
@@ -175,7 +169,6 @@ public final class TableRuntime {
         List<String> problems = new ArrayList<>(budget.problems());
         problems.addAll(updates.problems());
         problems.addAll(watches.problems());
-        Optional.ofNullable(failure).ifPresent(problems::add);
         return problems;
     }
 }
