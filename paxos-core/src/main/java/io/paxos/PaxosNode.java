@@ -64,7 +64,7 @@ public interface PaxosNode extends ReplicatedLog, PaxosServer {
      * submission.
      *
      * <p>The future always completes, on the {@link NodeBuilder#completionExecutor}. After an immediate refusal, it is
-     * already complete when this method returns. Cancelling it does not withdraw the command.
+     * already complete when this method returns. Its {@code cancel} returns false, and has no effect.
      *
      * <p>The node refuses commands beyond {@link NodeBuilder#submittedCommandsMax} or
      * {@link NodeBuilder#submittedBytesMax}. A loop that never waits soon reaches these limits, so use a semaphore:

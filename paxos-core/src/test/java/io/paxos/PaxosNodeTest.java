@@ -419,7 +419,7 @@ class PaxosNodeTest {
     @Test
     void cancellingTheFutureDoesNotWithdrawTheCommand() {
         try (var cluster = TestCluster.of(1, RecordingMachine::new)) {
-            cluster.node(1).submit(bytes("a")).cancel(true);
+            assertFalse(cluster.node(1).submit(bytes("a")).cancel(true));
             cluster.node(1).submitAndWait(bytes("b"), TIMEOUT);
             assertEquals(List.of("a", "b"), cluster.machine(cluster.node(1)).applied());
         }

@@ -14,6 +14,7 @@ import io.paxos.PaxosServer;
 import io.paxos.ReadResult;
 import io.paxos.ResultGoneException;
 import io.paxos.internal.base.LibraryVersion;
+import io.paxos.internal.base.jvm.CommandFuture;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.base.jvm.OldestVersions;
 import io.paxos.model.Position;
@@ -96,7 +97,7 @@ record CallSpans(Function<String, SpanBuilder> builders) {
         if (!span.isRecording() && caller.equals(Context.root())) {
             return source;
         }
-        CompletableFuture<T> twin = new CompletableFuture<>();
+        CompletableFuture<T> twin = CommandFuture.like(source);
         var unused = twin.whenComplete((value, thrown) -> complete(source, value, thrown));
         var unusedToo = source.whenComplete((value, thrown) -> {
             try {

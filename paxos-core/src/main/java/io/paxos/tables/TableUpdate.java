@@ -2,6 +2,7 @@
 package io.paxos.tables;
 
 import io.paxos.Outcome;
+import io.paxos.internal.base.jvm.CommandFuture;
 import io.paxos.internal.tables.batch.CallEnd;
 import io.paxos.internal.tables.batch.CallFailures;
 import io.paxos.internal.tables.batch.UpdateAttempt;
@@ -24,7 +25,7 @@ final class TableUpdate<R extends @Nullable Object> extends FutureCall {
     private final @Nullable StoredRequest<R> request;
 
     /** Completes only for a caller that does not wait. */
-    final CompletableFuture<R> future = new CompletableFuture<>();
+    final CompletableFuture<R> future = new CommandFuture<>();
 
     /** A waiting caller takes the end itself, because a future would wrap some exceptions. */
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();

@@ -121,7 +121,7 @@ public final class Tables {
 
     /**
      * Like {@link #update}, but never blocks. Calls that overlap can commit in any order. Callbacks of the future may
-     * block, and cancelling it does not withdraw the update. Beyond 16,384 updates in progress, it fails with an
+     * block, and it cannot be cancelled. Beyond 16,384 updates in progress, it fails with an
      * {@link OverloadedException}.
      */
     public <R extends @Nullable Object> CompletableFuture<R> updateAsync(Function<Rows, R> function) {

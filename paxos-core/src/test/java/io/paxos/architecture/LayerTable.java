@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  *   <li>{@code host} uses {@code snapshot} to check the files of a dormant replica.
  *   <li>{@code host.link} uses {@code node.driver} to read the state of each replica.
  *   <li>{@code host.relay} uses {@code node.apply} and {@code node.work} for the values of reads and pages.
+ *   <li>{@code tables} uses {@code base.jvm} for the future of an update.
  *   <li>{@code tables.runtime} uses {@code node.callback}, so that a blocked callback delays no other update.
  *   <li>{@code tables.runtime} uses {@code facade} for the node's limit of commands, and its switch of formats.
  *   <li>{@code testing} uses {@code tables} to run each function twice, and {@code typed} to check each step.
@@ -136,7 +137,7 @@ final class LayerTable {
         row("tables.batch", API, "base tables.state");
         row("tables.codec", "base");
         row("tables.runtime", API, "model node.callback facade tables.state tables.batch");
-        row("tables", API, "base json model typed tables.state tables.batch tables.codec tables.runtime");
+        row("tables", API, "base base.jvm json model typed tables.state tables.batch tables.codec tables.runtime");
         row("testing", API, "base base.jvm model storage transport facade tables typed");
 
         // No other row may use these, because their libraries can be absent at run time.

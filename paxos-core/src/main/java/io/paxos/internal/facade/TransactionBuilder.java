@@ -6,6 +6,8 @@ import static io.paxos.internal.base.Checks.checkState;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.admission.RefusalCause;
 import io.paxos.internal.base.admission.RefusalTexts;
+import io.paxos.internal.base.jvm.CommandFuture;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.group.sender.TransactionItem;
 import io.paxos.internal.group.sender.TransactionPort;
 import io.paxos.internal.group.sender.TransactionRun;
@@ -117,14 +119,14 @@ public final class TransactionBuilder implements Transaction {
         if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
             throw new IllegalArgumentException("timeout: " + timeout + " is outside the allowed range 1 ms..1 day");
         }
-        CompletableFuture<TransactionOutcome> next = new CompletableFuture<>();
+        CompletableFuture<TransactionOutcome> next = new CommandFuture<>();
         TransactionOutcome previous;
         TransactionRun started;
         int size;
         synchronized (this) {
             previous = latest == null ? null : latest.getNow(null);
             if (latest != null && !mayRunAfter(previous)) {
-                return latest.copy();
+                return Futures.map(latest, outcome -> outcome);
             }
             run = run == null ? new TransactionRun(items, runner.port(this::releaseOf)) : run;
             started = run;
@@ -143,7 +145,8 @@ public final class TransactionBuilder implements Transaction {
                                     TransactionOutcome.Reason.OVERLOADED,
                                     "too many commands or callbacks are in progress; try again later"));
         }
-        return next.copy(); // A caller could complete the original, and so begin a second run.
+        // A caller could complete the original, and so begin a second run.
+        return Futures.map(next, outcome -> outcome);
     }
 
     private static boolean mayRunAfter(@Nullable TransactionOutcome outcome) {

@@ -23,7 +23,7 @@ public final class Futures {
     /** Like {@code thenApply}, but does not wrap failures in a {@link CompletionException}. */
     public static <F, T extends @Nullable Object> CompletableFuture<T> map(
             CompletableFuture<F> source, Function<F, T> conversion) {
-        CompletableFuture<T> converted = new CompletableFuture<>();
+        CompletableFuture<T> converted = CommandFuture.like(source);
         var unused = source.whenComplete((value, failure) -> {
             try {
                 if (failure == null) {

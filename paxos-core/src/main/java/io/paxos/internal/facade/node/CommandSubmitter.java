@@ -5,6 +5,7 @@ import io.paxos.CommandToken;
 import io.paxos.CommandTooLargeException;
 import io.paxos.InvalidCommandException;
 import io.paxos.Outcome;
+import io.paxos.internal.base.jvm.CommandFuture;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
@@ -63,7 +64,7 @@ public record CommandSubmitter(
             runtime.instruments().commands().onRefused();
             return CompletableFuture.failedFuture(invalid);
         }
-        CompletableFuture<byte[]> future = new CompletableFuture<>();
+        CompletableFuture<byte[]> future = new CommandFuture<>();
         SubmittedCommand.Completion completion = outcome -> outcomeMapper.complete(future, outcome);
         var submission = new SubmittedCommand(copy, timeoutMillis, verdict.requiredRelease(), completion);
         var refusal = intake.submit(runtime.commands(), submission);
@@ -89,7 +90,7 @@ public record CommandSubmitter(
             return CompletableFuture.completedFuture(
                     new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(invalid.getMessage())));
         }
-        CompletableFuture<Outcome> future = new CompletableFuture<>();
+        CompletableFuture<Outcome> future = new CommandFuture<>();
         SubmittedCommand.Completion completion = outcome -> future.complete(outcomeMapper.outcomeOf(outcome, true));
         var submission = new SubmittedCommand(copy, timeoutMillis, verdict.requiredRelease(), completion);
         var refusal = intake.submit(runtime.commands(), submission);

@@ -6,6 +6,7 @@ import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.ReplicatedLog;
+import io.paxos.internal.base.jvm.CommandFuture;
 import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.node.callback.CallbackDispatcher;
@@ -56,7 +57,7 @@ public abstract class RoutedLog implements ReplicatedLog {
 
     /** Submits the command, and passes its outcome to the observer before the future completes. */
     public CompletableFuture<byte[]> submit(byte[] command, Duration timeout, Consumer<CommandOutcome> observer) {
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        CompletableFuture<byte[]> result = new CommandFuture<>();
         send(command, timeout, false, observer.andThen(outcome -> {
             if (outcome instanceof CommandOutcome.Refused refused && refused.move() != null) {
                 result.completeExceptionally(relay.outcomes.exceptionOf(refused, true));
@@ -104,7 +105,7 @@ public abstract class RoutedLog implements ReplicatedLog {
     }
 
     private CompletableFuture<Outcome> execute(byte[] command, Duration timeout, boolean waits) {
-        CompletableFuture<Outcome> result = new CompletableFuture<>();
+        CompletableFuture<Outcome> result = new CommandFuture<>();
         send(command, timeout, waits, outcome -> result.complete(outcomeOf(outcome)));
         return result;
     }

@@ -146,7 +146,7 @@ public interface PaxosClient extends ReplicatedLog, ReplicatedGroups, AutoClosea
      * @param command copied before the method returns
      * @param timeout from 1 ms to 1 day. When it expires, a queued command is refused, and a sent one is reported as
      *     unknown
-     * @return never completes exceptionally. Cancelling it does not withdraw the command
+     * @return never completes exceptionally. It cannot be cancelled
      */
     @Override
     CompletableFuture<Outcome> execute(byte[] command, Duration timeout);

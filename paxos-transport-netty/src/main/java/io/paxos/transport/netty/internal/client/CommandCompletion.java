@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.internal.client;
 
 import io.paxos.Outcome;
+import io.paxos.internal.base.jvm.CommandFuture;
 import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.internal.node.client.CommandOutcome;
 import java.util.Objects;
@@ -19,7 +20,7 @@ public final class CommandCompletion implements Consumer<CommandOutcome>, Runnab
     private final FutureCompleter completer;
     private final int bytes;
     private final UnaryOperator<Outcome> counter;
-    private final CompletableFuture<Outcome> future = new CompletableFuture<>();
+    private final CompletableFuture<Outcome> future = new CommandFuture<>();
     private @Nullable Outcome outcome;
 
     CommandCompletion(InFlightLimiter limiter, FutureCompleter completer, int bytes, UnaryOperator<Outcome> counter) {
