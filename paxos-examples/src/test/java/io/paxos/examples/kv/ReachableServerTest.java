@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A server whose ports for clients are not on loopback. In a command, {@code ~} is the test's directory. */
 @Tag("slow")
 @Timeout(120)
+@SuppressWarnings("try") // A server only has to run during its block.
 class ReachableServerTest {
     private static final String CLOSED = "--users=~/users --cluster-secret-file=~/secret";
     private static final String LOGIN = " --user=admin --password-file=~/password";

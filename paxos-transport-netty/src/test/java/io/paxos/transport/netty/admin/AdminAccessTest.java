@@ -17,6 +17,7 @@ import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import io.paxos.transport.netty.internal.tls.PemFile;
 import io.paxos.transport.netty.internal.tls.SampleCa;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,8 @@ class AdminAccessTest {
     }
 
     private static Socket plain(AdminServer server) throws IOException {
-        return new Socket("127.0.0.1", server.localAddress().getPort());
+        return new Socket(
+                InetAddress.getLoopbackAddress(), server.localAddress().getPort());
     }
 
     /** Checks the name in the certificate, as curl does. */

@@ -12,6 +12,7 @@ import io.paxos.StateMachine;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.EnumSet;
 import java.util.List;
@@ -136,7 +137,8 @@ class AdminPathsTest {
     }
 
     private static String exchange(AdminServer server, String request, String headers) throws IOException {
-        try (Socket socket = new Socket("127.0.0.1", server.localAddress().getPort())) {
+        try (Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(), server.localAddress().getPort())) {
             socket.setSoTimeout(30_000);
             socket.getOutputStream().write((request + " HTTP/1.1\r\n" + headers + "\r\n").getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
