@@ -45,7 +45,7 @@
     <!-- Only the profile "upload" gives the upload to Maven Central a phase. -->
     <release.uploadPhase>none</release.uploadPhase>
 
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- A fixed time makes the jars reproducible. Update it with each release. -->
@@ -54,47 +54,48 @@
 
     <!-- Runtime dependencies of the library. -->
     <slf4j.version>2.0.20</slf4j.version>
-    <netty.version>4.2.20.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- Nullness annotations, needed only to compile. -->
     <jspecify.version>1.0.1</jspecify.version>
     <!-- Optional for the library, and runtime dependencies of the examples. -->
     <micrometer.version>1.18.1</micrometer.version>
     <!-- RocksLibrary names this version too. The jar without a classifier supports all platforms. -->
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <rocksdb.classifier/>
-    <sqlite.version>3.54.1.0</sqlite.version>
-    <jackson3.version>3.1.8</jackson3.version>
-    <jackson2.version>2.21.9</jackson2.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <jackson3.version>3.3.1</jackson3.version>
+    <jackson2.version>2.23.1</jackson2.version>
+    <jackson-annotations.version>2.23</jackson-annotations.version>
     <!-- Optional for the library. It is compiled against the older Spring Boot, and the examples test the newer. -->
     <spring-boot3.version>3.5.16</spring-boot3.version>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <hamcrest.version>3.0</hamcrest.version>
-    <mockito.version>5.23.0</mockito.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <mockito.version>5.25.0</mockito.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <!-- Runtime dependencies of the examples. -->
     <picocli.version>4.7.7</picocli.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
     <!-- Tests. The enforcer rule below explains why jqwik stays at 1.9.3. -->
-    <junit.version>5.14.4</junit.version>
+    <junit.version>6.1.3</junit.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jimfs.version>1.3.1</jimfs.version>
-    <z3.version>4.14.1</z3.version>
+    <jimfs.version>1.3.2</jimfs.version>
+    <z3.version>5.3.3</z3.version>
     <lincheck.version>3.7</lincheck.version>
-    <spotbugs.version>4.9.8</spotbugs.version>
-    <kotlin.version>2.2.0</kotlin.version>
+    <spotbugs.version>4.10.5</spotbugs.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <!-- Microbenchmarks. -->
     <jmh.version>1.37</jmh.version>
 
-    <!-- Checks. Error Prone 2.42.0 is the newest that runs on JDK 17; 2.43 needs 21. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <palantir.version>2.81.0</palantir.version>
+    <!-- Checks. -->
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <palantir.version>2.103.0</palantir.version>
 
     <repository.directory>${project.basedir}/..</repository.directory>
 
@@ -410,12 +411,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -451,7 +452,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>sources</id>
@@ -465,11 +466,11 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
-          <version>3.11.2</version>
+          <version>3.12.0</version>
           <configuration>
             <!-- Only the root has this file, so only the site of all modules gets an overview. -->
             <overview>${project.basedir}/docs/javadoc-overview.html</overview>
-            <!-- The plugin would also document qualified exports. Javadoc 17 crashes on their hidden records. -->
+            <!-- The plugin would also document qualified exports. -->
             <excludePackageNames>*.internal:*.internal.*:*.internal.*.*:*.internal.*.*.*</excludePackageNames>
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
@@ -501,7 +502,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -511,10 +512,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
@@ -544,7 +545,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <lineEndings>UNIX</lineEndings>
           <java>
@@ -1043,7 +1044,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <executions>
               <execution>
                 <id>sbom</id>
@@ -1063,7 +1064,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.7.0</version>
+            <version>1.10.2</version>
             <executions>
               <execution>
                 <id>flatten</id>

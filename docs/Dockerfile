@@ -1,6 +1,6 @@
 # After mvn package: docker build -f docs/Dockerfile -t paxos-kv paxos-examples/target
 # The server needs the secret of its cluster and a file of users. See server/operations.md.
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 COPY paxos-kv.jar rocksdbjni-*.jar /opt/paxos-kv/
 # Records the classes of a trial run, which shortens each start. Java ignores a missing or outdated archive.
 RUN timeout 10 java -XX:ArchiveClassesAtExit=/opt/paxos-kv/classes.jsa -jar /opt/paxos-kv/paxos-kv.jar server \

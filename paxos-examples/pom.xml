@@ -22,7 +22,7 @@
     <!-- Must be the version that Micrometer uses. -->
     <netty.oldest>4.2.1.Final</netty.oldest>
     <prometheus.version>1.10.0</prometheus.version>
-    <redisson.version>4.8.0</redisson.version>
+    <redisson.version>4.9.0</redisson.version>
     <rocksdb.jar>rocksdbjni-${rocksdb.version}</rocksdb.jar>
   </properties>
 
@@ -324,7 +324,7 @@
                 <artifactItem>
                   <groupId>com.fasterxml.jackson.core</groupId>
                   <artifactId>jackson-annotations</artifactId>
-                  <version>2.21</version>
+                  <version>${jackson-annotations.version}</version>
                   <outputDirectory>${project.build.directory}/jackson</outputDirectory>
                 </artifactItem>
               </artifactItems>

@@ -103,7 +103,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <version>2.21</version>
+      <version>${jackson-annotations.version}</version>
       <scope>provided</scope>
       <optional>true</optional>
     </dependency>

@@ -8,12 +8,17 @@ import io.paxos.build.Prerequisites;
 import io.paxos.examples.cli.ParsedOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.ClassFileFormatVersion;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "Wine runs the JDK on Linux for x86-64")
 class WindowsIT {
     private static final Path WINE = Path.of("target", "wine").toAbsolutePath();
+
+    /** The version of the JDK that {@code .ci/install-wine} installs. */
+    private static final int JAVA_VERSION = 24;
+
     private static final String LARGE_VALUE = "x".repeat(500_000);
 
     /** These values fill a segment of 64 MiB, and cause two more snapshots. */
@@ -56,9 +65,22 @@ class WindowsIT {
         if (!Files.isExecutable(WINE.resolve("java"))) {
             Prerequisites.missing("the JDK for Windows is missing; run .ci/install-wine");
         }
-        Files.copy(Path.of("target", "paxos-kv.jar"), home.resolve("kv.jar"));
+        lowerClassVersions(Files.copy(Path.of("target", "paxos-kv.jar"), home.resolve("kv.jar")));
         Path source = Files.writeString(home.resolve("Reader.java"), READER);
-        Tools.runJdkTool("javac", "-proc:none", "--release", "17", "-d", home.toString(), source.toString());
+        Tools.runJdkTool("javac", "-proc:none", "--release", "" + JAVA_VERSION, "-d", home.toString(), source.toString());
+    }
+
+    /** Lets the older JDK load the classes. A call of a method that it lacks still fails. */
+    private static void lowerClassVersions(Path jar) throws IOException {
+        int major = ClassFileFormatVersion.valueOf("RELEASE_" + JAVA_VERSION).major();
+        try (FileSystem entries = FileSystems.newFileSystem(jar);
+                Stream<Path> files = Files.walk(entries.getPath("io", "paxos"))) {
+            for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
+                byte[] content = Files.readAllBytes(file);
+                ByteBuffer.wrap(content).putShort(6, (short) major);
+                Files.write(file, content);
+            }
+        }
     }
 
     /** Wine's server belongs to the installation of this build, so its end affects no other program. */

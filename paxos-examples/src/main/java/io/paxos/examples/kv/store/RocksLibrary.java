@@ -26,7 +26,7 @@ import org.rocksdb.util.Environment;
 public final class RocksLibrary {
 
     /** Must equal {@code rocksdb.version} in the POM. */
-    public static final String VERSION = "11.8.1";
+    public static final String VERSION = "11.14.0";
 
     private static final String SUBDIRECTORY = "native";
     private static final String NODE_LOCK = "lock";

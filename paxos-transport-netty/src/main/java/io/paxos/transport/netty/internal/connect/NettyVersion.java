@@ -23,7 +23,7 @@ public final class NettyVersion {
     private static final Logger LOG = Loggers.of(NettyVersion.class);
 
     /** The version that this library is built and tested with. */
-    static final String TESTED = "4.2.20.Final";
+    static final String TESTED = "4.2.22.Final";
 
     private static final String REMEDY = "set the Maven property netty.version to " + TESTED
             + " (Spring Boot), or import io.netty:netty-bom:" + TESTED + " before any other BOM";
