@@ -186,7 +186,6 @@
               <includeScope>runtime</includeScope>
               <outputFile>${project.build.directory}/runtime-dependencies.txt</outputFile>
               <sort>true</sort>
-              <silent>true</silent>
             </configuration>
           </execution>
         </executions>

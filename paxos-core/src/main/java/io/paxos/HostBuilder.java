@@ -397,7 +397,7 @@ public final class HostBuilder<M extends StateMachine> {
      */
     public PaxosHost<M> start() {
         LocalHost<M> host = LocalHost.prepare(HostSetup.check(this), leaderTasks);
-        var unused = host.deferredStart().get();
+        var _ = host.deferredStart().get();
         return host;
     }
 

@@ -92,7 +92,7 @@ final class HostSetup implements HostConfiguration.Nodes {
     private HostSetup(HostBuilder<?> builder) {
         cluster = NodeSetup.requirePresent("cluster", builder.cluster);
         int nameLength = cluster.name().length();
-        var unused = InvalidSettingException.checking(
+        var _ = InvalidSettingException.checking(
                 "cluster",
                 () -> AllowedRange.require("cluster", nameLength, "characters", 1, GroupName.CLUSTER_LENGTH_MAX));
         node = NodeSetup.requirePresent("node", builder.node);

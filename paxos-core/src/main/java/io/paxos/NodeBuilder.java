@@ -875,7 +875,7 @@ public final class NodeBuilder {
      */
     public PaxosNode start() {
         LocalNode node = LocalNode.prepare(NodeSetup.check(this));
-        var unused = node.deferredStart().get();
+        var _ = node.deferredStart().get();
         return node;
     }
 

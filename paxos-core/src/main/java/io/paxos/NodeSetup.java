@@ -222,6 +222,7 @@ final class NodeSetup {
                 && !retention(builder).isLogTheState();
     }
 
+    @SuppressWarnings("ReferenceEquality") // NONE is one instance.
     private static LogRetention retention(NodeBuilder builder) {
         Duration age = builder.logRetainedAge;
         Long bytesMax = builder.logRetainedBytesMax;

@@ -180,9 +180,11 @@ class AcrossGroupsTest {
             }
 
             hosts.await("all messages end", () -> balance(host, ANN) == 940 && balance(host, BOB) == 20);
-            hosts.await("the outboxes are empty", () -> host.groups().stream()
-                    .noneMatch(
-                            group -> Internals.rulesOf(group.node()).exchange().hasWork()));
+            hosts.await(
+                    "the outboxes are empty",
+                    () -> host.groups().stream()
+                            .noneMatch(group ->
+                                    Internals.rulesOf(group.node()).exchange().hasWork()));
             assertEquals(
                     List.of(940L, 20L, 20L),
                     Stream.of(ANN, AMY, BOB).map(name -> balance(host, name)).toList());
@@ -381,8 +383,7 @@ class AcrossGroupsTest {
                         transfer(host, from, to, 1).commit(TIMEOUT).join();
                 assertTrue(outcome.isCommitted(), outcome.toString());
             } else {
-                var unused =
-                        host.forKey(from).execute(send(from, 1, to), TIMEOUT).join();
+                var _ = host.forKey(from).execute(send(from, 1, to), TIMEOUT).join();
             }
         }
     }

@@ -240,13 +240,14 @@ class AdmissionOnHostsTest {
                     transaction instanceof TransactionOutcome.Refused
                             || transaction instanceof TransactionOutcome.Unknown,
                     transaction::toString);
-            cluster.await("the end of the transaction", () -> Internals.rulesOf(
-                            cluster.leader(1).node())
-                    .exchange()
-                    .tables()
-                    .coordinator()
-                    .awaitedGroups()
-                    .isEmpty());
+            cluster.await(
+                    "the end of the transaction",
+                    () -> Internals.rulesOf(cluster.leader(1).node())
+                            .exchange()
+                            .tables()
+                            .coordinator()
+                            .awaitedGroups()
+                            .isEmpty());
             assertEquals(before, countOf(host.log(2)));
 
             cluster.start(3);

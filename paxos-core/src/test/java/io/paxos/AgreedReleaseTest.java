@@ -132,8 +132,9 @@ class AgreedReleaseTest {
     }
 
     private static String refusalOfConfirmation(PaxosServer server, int release) {
-        Throwable failure = assertThrows(CompletionException.class, () -> server.confirmRelease(release, WAIT)
-                .join());
+        Throwable failure = assertThrows(
+                CompletionException.class,
+                () -> server.confirmRelease(release, WAIT).join());
         var refusal = assertInstanceOf(InvalidCommandException.class, failure.getCause());
         assertEquals(release, refusal.missingRelease());
         assertTrue(refusal.getMessage().startsWith("cannot confirm release " + release), refusal::getMessage);
@@ -303,8 +304,10 @@ class AgreedReleaseTest {
                 .configure(host -> host.dormantAfter(Duration.ofSeconds(1)))
                 .timeout(Duration.ofMinutes(2))
                 .start()) {
-            cluster.await("all replicas are dormant", () -> cluster.hosts().stream()
-                    .allMatch(host -> Internals.dormantGroupsOf(host).size() == 32));
+            cluster.await(
+                    "all replicas are dormant",
+                    () -> cluster.hosts().stream()
+                            .allMatch(host -> Internals.dormantGroupsOf(host).size() == 32));
             cluster.stop(cluster.host(3));
 
             assertEquals(2, releaseSeenBy(cluster.host(1).forKey(NEW), NEW));

@@ -75,9 +75,10 @@ class BlockingCallbacksTest {
         PaxosNode node = startWith(executor);
         List<CompletableFuture<byte[]>> results = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            results.add(node.submit(bytes("c" + i), TIMEOUT).thenApply(first -> node.submit(first, TIMEOUT)
-                    .thenApply(second -> node.submitAndWait(second, TIMEOUT))
-                    .join()));
+            results.add(node.submit(bytes("c" + i), TIMEOUT)
+                    .thenApply(first -> node.submit(first, TIMEOUT)
+                            .thenApply(second -> node.submitAndWait(second, TIMEOUT))
+                            .join()));
         }
         chained.complete(null);
         for (int i = 0; i < 50; i++) {
@@ -95,7 +96,7 @@ class BlockingCallbacksTest {
         CountDownLatch blocked = new CountDownLatch(4);
         for (CompletableFuture<?> future : List.of(
                 node.submit(bytes("a")), node.query(ReadLevel.LOCAL, bytes("q")), node.snapshot(), node.snapshot())) {
-            var unused = future.thenRun(() -> {
+            var _ = future.thenRun(() -> {
                 blocked.countDown();
                 release.join();
             });

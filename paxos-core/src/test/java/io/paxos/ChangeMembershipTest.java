@@ -185,12 +185,16 @@ class ChangeMembershipTest {
         assertEquals(
                 Optional.of("third:7101"),
                 membership(2).member(id(3)).orElseThrow().address());
-        eventually("the client address spreads", () -> SessionGateway.of(
-                        cluster.node(1).clients())
-                .clientAddress(id(3))
-                .equals(Optional.of("third:7001")));
-        eventually("the leader knows every lag", () -> cluster.leader().status().membership().members().stream()
-                .allMatch(member -> member.reachable() && member.lagSlots().equals(OptionalLong.of(0))));
+        eventually(
+                "the client address spreads",
+                () -> SessionGateway.of(cluster.node(1).clients())
+                        .clientAddress(id(3))
+                        .equals(Optional.of("third:7001")));
+        eventually(
+                "the leader knows every lag",
+                () -> cluster.leader().status().membership().members().stream()
+                        .allMatch(member ->
+                                member.reachable() && member.lagSlots().equals(OptionalLong.of(0))));
         stop(1);
         increment(3);
     }
@@ -292,8 +296,9 @@ class ChangeMembershipTest {
         join(2, 3);
         completeUnderLoad(1, edit(1).add(id(2)).add(id(3)), 1);
         stop(2, 3);
-        assertThrows(PaxosException.class, () -> cluster.node(1)
-                .queryAndWait(ReadLevel.LINEARIZABLE, bytes(""), Duration.ofMillis(100)));
+        assertThrows(
+                PaxosException.class,
+                () -> cluster.node(1).queryAndWait(ReadLevel.LINEARIZABLE, bytes(""), Duration.ofMillis(100)));
         join(2);
         increment(2);
     }
@@ -414,10 +419,12 @@ class ChangeMembershipTest {
                 "the members refuse it",
                 () -> DetailedStatus.of(wiped.status()).refusedBy().isPresent());
         stop(4);
-        start(4, builder -> builder.join(false)
-                .voters(ids(2, 3, 4))
-                .directory(empty)
-                .join(true));
+        start(
+                4,
+                builder -> builder.join(false)
+                        .voters(ids(2, 3, 4))
+                        .directory(empty)
+                        .join(true));
         start(5, builder -> builder.voters(ids(2)).join(true));
         complete(2, edit(2).replace(id(4)).addLearner(id(5)));
         increment(5);

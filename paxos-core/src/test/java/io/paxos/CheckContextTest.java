@@ -81,8 +81,9 @@ class CheckContextTest {
     @Test
     void aMessageWithADeadlineArrivesInALoneLogWhileAMemberIsDown() {
         var numbers = Codecs.of(Codec.LONG, Codec.LONG);
-        try (var cluster =
-                TestCluster.of(3, () -> ValueMachine.of(numbers, 0L, Codec.LONG, CheckContextTest::countInTime)
+        try (var cluster = TestCluster.of(
+                3,
+                () -> ValueMachine.of(numbers, 0L, Codec.LONG, CheckContextTest::countInTime)
                         .withTransactions(result -> result < 0))) {
             cluster.stop(cluster.followers().get(0));
             var log = numbers.on(cluster.leader());

@@ -171,7 +171,7 @@ class ConfidentialFailuresTest {
                 .configure(node -> node.onFailedCommand(Policy.WAIT))
                 .start()) {
             PaxosNode node = cluster.node(1);
-            var unused = node.submit(bytes("bad"));
+            var _ = node.submit(bytes("bad"));
             cluster.await("the node waits", () -> node.failedCommand().isPresent());
 
             assertTrue(node.failedCommand().orElseThrow().exception().contains(CARD));
@@ -185,7 +185,7 @@ class ConfidentialFailuresTest {
     void errorOfAQueryStaysWithTheOwner() throws InterruptedException {
         try (var cluster = TestCluster.of(1, Till::new)) {
             throwing.add("query");
-            var unused = cluster.node(1).read(ReadLevel.LINEARIZABLE, () -> new Till().query(bytes("q")));
+            var _ = cluster.node(1).read(ReadLevel.LINEARIZABLE, () -> new Till().query(bytes("q")));
 
             assertStopsWith(cluster, cluster.node(1), "java.lang.AssertionError");
         }
@@ -218,7 +218,7 @@ class ConfidentialFailuresTest {
             }
         })) {
             throwing.add("commit");
-            var unused = cluster.node(1).submit(bytes("a"));
+            var _ = cluster.node(1).submit(bytes("a"));
 
             assertStopsWith(cluster, cluster.node(1), ": the store threw java.io.IOException; repair the disk");
         }
@@ -252,7 +252,7 @@ class ConfidentialFailuresTest {
             throwing.add("restore");
 
             PaxosNode joiner = cluster.start(4);
-            var unused = leader.changeMembership(
+            var _ = leader.changeMembership(
                     MembershipChange.from(leader.status().membership()).addLearner(joiner.node()), TIMEOUT);
 
             assertStopsWith(cluster, joiner, "the state machine's restore threw java.io.IOException");
@@ -276,7 +276,7 @@ class ConfidentialFailuresTest {
                 .groups(1)
                 .configure(host -> host.replicas(1).eachReplica(replica -> replica.onFailedCommand(Policy.STOP)))
                 .start()) {
-            var unused = cluster.host(1).log(1).submit(bytes("bad"));
+            var _ = cluster.host(1).log(1).submit(bytes("bad"));
 
             assertGroupFailsWith(cluster, cluster.host(1), "java.lang.NumberFormatException");
         }

@@ -37,8 +37,9 @@ final class CounterCalls {
     }
 
     static FailedCommand awaitFailure(TestCluster<?> cluster, List<PaxosNode> nodes) {
-        cluster.await("the nodes fail", () -> nodes.stream()
-                .allMatch(node -> node.failedCommand().isPresent()));
+        cluster.await(
+                "the nodes fail",
+                () -> nodes.stream().allMatch(node -> node.failedCommand().isPresent()));
         return nodes.get(0).failedCommand().orElseThrow();
     }
 

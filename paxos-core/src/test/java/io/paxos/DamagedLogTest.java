@@ -249,8 +249,9 @@ class DamagedLogTest {
             List<String> said = IntStream.rangeClosed(1, 3)
                     .mapToObj(number -> "n" + number + ": stalled at slot " + slot + ": ")
                     .toList();
-            eventually("the slot is named in each log", () -> said.stream()
-                    .allMatch(line -> errors.stream().anyMatch(error -> error.startsWith(line))));
+            eventually(
+                    "the slot is named in each log",
+                    () -> said.stream().allMatch(line -> errors.stream().anyMatch(error -> error.startsWith(line))));
             for (int number = 1; number <= 3; number++) {
                 assertStandsStill(cluster, number, slot);
             }
@@ -354,18 +355,27 @@ class DamagedLogTest {
             flipVote(member);
         }
         try (var cluster = start(3)) {
-            eventually("a node reports slot 2", () -> IntStream.rangeClosed(1, 3)
-                    .anyMatch(number -> isHeldUpAt(
-                                    2, DetailedStatus.of(cluster.node(number).status()))
-                            && cluster.node(number).health().reasons().get(0).contains("in slot 2 to damage")));
+            eventually(
+                    "a node reports slot 2",
+                    () -> IntStream.rangeClosed(1, 3)
+                            .anyMatch(number -> isHeldUpAt(
+                                            2,
+                                            DetailedStatus.of(
+                                                    cluster.node(number).status()))
+                                    && cluster.node(number)
+                                            .health()
+                                            .reasons()
+                                            .get(0)
+                                            .contains("in slot 2 to damage")));
             for (int number = 1; number <= 3; number++) {
                 DetailedStatus status = DetailedStatus.of(cluster.node(number).status());
                 assertEquals(1, status.knownChosen());
                 assertEquals(List.of(new SlotRange(2, 2)), status.unknownSlots());
                 assertFalse(status.isReady());
             }
-            assertThrows(NoLeaderException.class, () -> cluster.node(1)
-                    .submitAndWait(bytes("in vain"), Duration.ofMillis(300)));
+            assertThrows(
+                    NoLeaderException.class,
+                    () -> cluster.node(1).submitAndWait(bytes("in vain"), Duration.ofMillis(300)));
 
             // The leader needs the votes of a quorum, because a lost vote may have had a higher ballot.
             cluster.stop(cluster.node(1));
@@ -380,10 +390,11 @@ class DamagedLogTest {
             awaitReady(cluster, 3);
             for (int number = 1; number <= 3; number++) {
                 int node = number;
-                eventually("n" + node + " has no unknown slot", () -> DetailedStatus.of(
-                                cluster.node(node).status())
-                        .unknownSlots()
-                        .isEmpty());
+                eventually(
+                        "n" + node + " has no unknown slot",
+                        () -> DetailedStatus.of(cluster.node(node).status())
+                                .unknownSlots()
+                                .isEmpty());
             }
         }
         for (MemberId member : List.of(A, B, C)) {

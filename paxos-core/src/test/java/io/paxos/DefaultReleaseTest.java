@@ -52,8 +52,10 @@ class DefaultReleaseTest {
 
     private static void awaitAllReports(TestCluster<?> cluster) {
         for (PaxosNode node : cluster.nodes()) {
-            cluster.await("all reports", () -> node.status().membership().members().stream()
-                    .allMatch(member -> member.release().isPresent()));
+            cluster.await(
+                    "all reports",
+                    () -> node.status().membership().members().stream()
+                            .allMatch(member -> member.release().isPresent()));
         }
     }
 

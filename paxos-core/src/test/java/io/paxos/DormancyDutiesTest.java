@@ -119,8 +119,9 @@ class DormancyDutiesTest {
     private static void awaitInspection(PaxosHost<?> host, int runningGroups) {
         eventually("the others are dormant", () -> host.runningGroups().size() <= runningGroups);
         RunningServers.of(host).wakeGroup(GROUPS).join();
-        eventually("a later group is dormant", () -> Internals.dormantGroupsOf(host)
-                .contains(GROUPS));
+        eventually(
+                "a later group is dormant",
+                () -> Internals.dormantGroupsOf(host).contains(GROUPS));
     }
 
     private static List<Integer> runningGroupsOf(PaxosHost<?> host) {

@@ -51,8 +51,10 @@ class DormantCallsTest {
 
     @BeforeEach
     void awaitDormancy() {
-        eventually("all replicas are dormant", () -> hosts.hosts().stream()
-                .allMatch(host -> Internals.dormantGroupsOf(host).size() == GROUPS));
+        eventually(
+                "all replicas are dormant",
+                () -> hosts.hosts().stream()
+                        .allMatch(host -> Internals.dormantGroupsOf(host).size() == GROUPS));
     }
 
     @Test

@@ -200,8 +200,10 @@ class DormantFoundingTest {
     void aListOfTransactionsStartsAGroupOnlyIfAVoterIsSilent() {
         try (TestHostCluster<Accounts> hosts = threeHosts()) {
             PaxosHost<Accounts> host = hosts.host(1);
-            eventually("all claims have arrived", () -> IntStream.rangeClosed(2, GROUPS)
-                    .allMatch(RunningServers.of(host).runtime.core.dormant()::isUnusedEverywhere));
+            eventually(
+                    "all claims have arrived",
+                    () -> IntStream.rangeClosed(2, GROUPS)
+                            .allMatch(RunningServers.of(host).runtime.core.dormant()::isUnusedEverywhere));
 
             assertEquals(
                     Map.of(),
@@ -225,11 +227,13 @@ class DormantFoundingTest {
         new FileTree(reservationsIn(home.resolve("n1")).get(0)).delete("");
 
         try (PaxosHost<?> host = oneHost().start()) {
-            eventually("both votes are lost", () -> host.layout().groups().stream()
-                    .filter(group -> !group.lostVotes().isEmpty())
-                    .map(GroupLayout::number)
-                    .toList()
-                    .equals(List.of(2, 3)));
+            eventually(
+                    "both votes are lost",
+                    () -> host.layout().groups().stream()
+                            .filter(group -> !group.lostVotes().isEmpty())
+                            .map(GroupLayout::number)
+                            .toList()
+                            .equals(List.of(2, 3)));
         }
     }
 
@@ -243,9 +247,14 @@ class DormantFoundingTest {
 
             PaxosHost<Accounts> returned = hosts.start(planned.number());
 
-            eventually("it has the command", () -> returned.runningGroups().stream()
-                    .anyMatch(replica -> replica.number() == 3
-                            && Internals.runtimeOf(replica.node()).instruments().appliedCommands() == 1));
+            eventually(
+                    "it has the command",
+                    () -> returned.runningGroups().stream()
+                            .anyMatch(replica -> replica.number() == 3
+                                    && Internals.runtimeOf(replica.node())
+                                                    .instruments()
+                                                    .appliedCommands()
+                                            == 1));
             assertEquals(Set.of(1, 3), created);
         }
     }
@@ -463,8 +472,10 @@ class DormantFoundingTest {
             hosts.stop(hosts.host(2));
             hosts.start(2, host -> host.dormantAtFounding(false).dormantAfter(Duration.ZERO));
 
-            eventually("all replicas run", () -> hosts.hosts().stream()
-                    .allMatch(host -> host.runningGroups().size() == GROUPS));
+            eventually(
+                    "all replicas run",
+                    () -> hosts.hosts().stream()
+                            .allMatch(host -> host.runningGroups().size() == GROUPS));
         }
     }
 
@@ -512,8 +523,9 @@ class DormantFoundingTest {
         int groups = DormantRestartsTest.GROUPS; // With fewer, no running replica becomes dormant.
         try (PaxosHost<?> host = start(oneHost().groups(groups).dormantAfter(Duration.ofMillis(1)))) {
             host.log(2).submit(Accounts.sum(), TIMEOUT).join();
-            eventually("both are in the table", () -> Internals.dormantGroupsOf(host)
-                    .equals(List.of(1, 2)));
+            eventually(
+                    "both are in the table",
+                    () -> Internals.dormantGroupsOf(host).equals(List.of(1, 2)));
         }
         HostBuilder<Accounts> upgraded = oneHost(group -> new Accounts() {
             @Override

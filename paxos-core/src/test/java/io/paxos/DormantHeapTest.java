@@ -98,10 +98,11 @@ final class DormantHeapTest {
             step("a write to each group");
             for (int group = 1; group <= GROUPS; group++) {
                 host.log(group).submit(new byte[1], TIMEOUT).join();
-                host.runningGroups().forEach(running -> running.node()
-                        .snapshot()
-                        .exceptionally(closed -> null)
-                        .join());
+                host.runningGroups()
+                        .forEach(running -> running.node()
+                                .snapshot()
+                                .exceptionally(closed -> null)
+                                .join());
             }
             step("a backup");
             assertEquals(

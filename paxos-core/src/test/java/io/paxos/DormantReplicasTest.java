@@ -64,10 +64,12 @@ class DormantReplicasTest {
 
     @BeforeEach
     void awaitDormancy() {
-        eventually("all replicas are dormant", () -> hosts.hosts().stream()
-                .allMatch(host -> host.runningGroups().isEmpty()
-                        && Internals.dormantGroupsOf(host).size()
-                                == host.layout().groups().size()));
+        eventually(
+                "all replicas are dormant",
+                () -> hosts.hosts().stream()
+                        .allMatch(host -> host.runningGroups().isEmpty()
+                                && Internals.dormantGroupsOf(host).size()
+                                        == host.layout().groups().size()));
         created.clear();
     }
 
@@ -130,9 +132,14 @@ class DormantReplicasTest {
         awaitDormancy();
 
         PaxosHost<Accounts> returned = hosts.start(3);
-        eventually("n3 has the command", () -> returned.runningGroups().stream()
-                .anyMatch(replica -> replica.number() == 9
-                        && Internals.runtimeOf(replica.node()).instruments().appliedCommands() == 1));
+        eventually(
+                "n3 has the command",
+                () -> returned.runningGroups().stream()
+                        .anyMatch(replica -> replica.number() == 9
+                                && Internals.runtimeOf(replica.node())
+                                                .instruments()
+                                                .appliedCommands()
+                                        == 1));
         assertTrue(returned.runningGroups().stream().allMatch(each -> each.number() == 1 || each.number() == 9));
     }
 
@@ -181,8 +188,9 @@ class DormantReplicasTest {
         eventually("a follower is dormant", () -> hosts.hosts().stream().anyMatch(host -> isDormant(host, 5)));
         long elections = RunningServers.of(replica.node()).counts().elections();
         assertEquals(1, balance(1, accountIn(7)));
-        eventually("a group that was used later is dormant", () -> hosts.hosts().stream()
-                .allMatch(host -> isDormant(host, 7)));
+        eventually(
+                "a group that was used later is dormant",
+                () -> hosts.hosts().stream().allMatch(host -> isDormant(host, 7)));
         assertEquals(elections, RunningServers.of(replica.node()).counts().elections());
         assertEquals(
                 1,

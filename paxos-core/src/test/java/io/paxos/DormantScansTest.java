@@ -66,9 +66,11 @@ class DormantScansTest {
     }
 
     private void awaitRunningAtMost(int replicas) {
-        hosts.await("the replicas are dormant", () -> hosts.hosts().stream()
-                .allMatch(host -> Internals.dormantGroupsOf(host).size() >= GROUPS - replicas
-                        && host.runningGroups().size() <= replicas));
+        hosts.await(
+                "the replicas are dormant",
+                () -> hosts.hosts().stream()
+                        .allMatch(host -> Internals.dormantGroupsOf(host).size() >= GROUPS - replicas
+                                && host.runningGroups().size() <= replicas));
     }
 
     private static String accountIn(int group) {

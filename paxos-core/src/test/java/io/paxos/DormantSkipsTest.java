@@ -37,15 +37,19 @@ class DormantSkipsTest {
     }
 
     private static void awaitDormant(TestHostCluster<?> hosts, int groups) {
-        eventually(groups + " groups are dormant", () -> hosts.hosts().stream()
-                .allMatch(host -> Internals.dormantGroupsOf(host).size() == groups));
+        eventually(
+                groups + " groups are dormant",
+                () -> hosts.hosts().stream()
+                        .allMatch(host -> Internals.dormantGroupsOf(host).size() == groups));
     }
 
     /** Returns the outcome of a bad command, which is open while all running replicas wait. */
     private static CompletableFuture<Outcome> fail(TestHostCluster<?> hosts) {
         CompletableFuture<Outcome> outcome = hosts.host(1).log(FAILING_GROUP).execute(BAD, Duration.ofMinutes(2));
-        eventually("all replicas wait", () -> hosts.hosts().stream()
-                .allMatch(host -> host.waitingGroups().containsKey(FAILING_GROUP)));
+        eventually(
+                "all replicas wait",
+                () -> hosts.hosts().stream()
+                        .allMatch(host -> host.waitingGroups().containsKey(FAILING_GROUP)));
         return outcome;
     }
 

@@ -228,7 +228,7 @@ final class EarlySnapshotTest {
         try (var cluster = start(node -> node.onFailedCommand(FailedCommand.Policy.WAIT))) {
             PaxosNode node = cluster.leader();
             submit(node, 6);
-            var unused = node.submit(THROWS);
+            var _ = node.submit(THROWS);
             cluster.await("the node waits", () -> node.failedCommand().isPresent());
             cluster.stop(node);
             assertEquals(List.of(), snapshotsOf(cluster));

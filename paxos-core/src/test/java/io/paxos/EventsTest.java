@@ -72,10 +72,11 @@ class EventsTest {
         for (Supplier<StateMachine> machines : List.<Supplier<StateMachine>>of(Echo::new, EchoStore::new)) {
             try (var cluster = start(3, machines)) {
                 submit(cluster.leader(), "a b", "", "c");
-                cluster.nodes().forEach(node -> node.reader()
-                        .end()
-                        .thenCompose(end -> node.snapshot())
-                        .join());
+                cluster.nodes()
+                        .forEach(node -> node.reader()
+                                .end()
+                                .thenCompose(end -> node.snapshot())
+                                .join());
                 submit(cluster.leader(), "d");
                 cluster.nodes().forEach(node -> node.reader().end().join());
                 cluster.nodes().forEach(cluster::kill);
@@ -261,7 +262,7 @@ class EventsTest {
         };
         try (var cluster = start(3, machines)) {
             cluster.await("the third node stops", () -> {
-                var unused = cluster.node(1).execute(new byte[0]).join();
+                var _ = cluster.node(1).execute(new byte[0]).join();
                 return !cluster.node(3).health().isLive();
             });
             assertEquals(2, cluster.nodes().size());

@@ -47,7 +47,7 @@ class FailedAgainTest {
             for (PaxosNode node : cluster.nodes()) {
                 assertEquals(1, countOf(node));
             }
-            var unused = submitAll(cluster.leader(), List.of("b", "bad", "bad", "c"));
+            var _ = submitAll(cluster.leader(), List.of("b", "bad", "bad", "c"));
             stopAtFailureAndStartAgain(cluster);
             PaxosNode node = cluster.node(2);
             awaitReason(cluster, node, "All voters have failed there");
@@ -111,7 +111,7 @@ class FailedAgainTest {
     void aCommandThatHangsIsOfferedAfterRestartsAndNeedsForce() {
         try (var cluster = TestCluster.of(1, () -> VALUE.create(this::hangsAtBad))) {
             add(cluster.node(1), "a");
-            var unused = submitAll(cluster.node(1), List.of("b", "bad", "c"));
+            var _ = submitAll(cluster.node(1), List.of("b", "bad", "c"));
             for (int start = 1; start <= 3; start++) {
                 int expected = start;
                 cluster.await("the command hangs", () -> hangs.get() == expected);

@@ -108,7 +108,7 @@ class FailedCommandTest {
     @Test
     void aWaitingNodeRefusesEvenLocalReads() {
         try (var cluster = start(1, Policy.WAIT, MEMORY::faulty)) {
-            var unused = send(cluster.node(1), "bad");
+            var _ = send(cluster.node(1), "bad");
             awaitFailure(cluster, cluster.nodes());
 
             var read = cluster.node(1).query(ReadLevel.LOCAL, Codec.STRING.encode("count"), TIMEOUT);
@@ -128,14 +128,16 @@ class FailedCommandTest {
         audit.addAppender(lines);
         audit.setLevel(Level.INFO);
         try (var cluster = start(1, Policy.WAIT, MEMORY::faulty)) {
-            var unused = send(cluster.node(1), "bad");
+            var _ = send(cluster.node(1), "bad");
             FailedCommand failed = awaitFailure(cluster, cluster.nodes());
             cluster.node(1).skipCommand(failed.position(), failed.checksum()).join();
 
             String line = "n1: the command at position " + failed.position() + " is skipped";
-            cluster.await(line, () -> lines.list.stream()
-                    .map(ILoggingEvent::getFormattedMessage)
-                    .anyMatch(line::equals));
+            cluster.await(
+                    line,
+                    () -> lines.list.stream()
+                            .map(ILoggingEvent::getFormattedMessage)
+                            .anyMatch(line::equals));
         } finally {
             audit.detachAppender(lines);
             audit.setLevel(level);
@@ -162,7 +164,7 @@ class FailedCommandTest {
             add(cluster.node(1), "a");
             cluster.node(1).snapshot().join();
             add(cluster.node(1), "b");
-            var unused = send(cluster.node(1), "bad");
+            var _ = send(cluster.node(1), "bad");
             String reason = cluster.node(1).awaitEnd().reason();
             cluster.stop(cluster.node(1));
 
@@ -192,7 +194,7 @@ class FailedCommandTest {
     @Test
     void aCorrectedBuildAppliesTheCommandInstead() {
         try (var cluster = start(3, Policy.WAIT, MEMORY::faulty)) {
-            var unused = send(cluster.node(1), "bad");
+            var _ = send(cluster.node(1), "bad");
             FailedCommand failed = awaitFailure(cluster, cluster.nodes());
             awaitReason(cluster, cluster.node(1), "All voters have failed there");
 
@@ -212,7 +214,7 @@ class FailedCommandTest {
     @Test
     void aRestartedVoterLeavesTheCommandAloneUntilItHasALeader() {
         try (var cluster = start(3, Policy.WAIT, MEMORY::faulty)) {
-            var unused = send(cluster.node(1), "bad");
+            var _ = send(cluster.node(1), "bad");
             awaitFailure(cluster, cluster.nodes());
             awaitReason(cluster, cluster.node(1), "All voters have failed there");
             cluster.nodes().forEach(cluster::stop);
@@ -232,7 +234,7 @@ class FailedCommandTest {
         try (var cluster = start(3, Policy.WAIT, MEMORY::faulty)) {
             cluster.stop(cluster.node(3));
             PaxosNode node = cluster.leader();
-            var unused = send(node, "bad");
+            var _ = send(node, "bad");
             FailedCommand failed = awaitFailure(cluster, cluster.nodes());
 
             assertEquals(
@@ -308,9 +310,11 @@ class FailedCommandTest {
                     transact(host, "unchecked").join());
 
             CompletableFuture<TransactionOutcome> broken = transact(host, "bad part");
-            cluster.await("the part fails", () -> failureOf(host)
-                    .filter(FailedCommand::isPartOfTransaction)
-                    .isPresent());
+            cluster.await(
+                    "the part fails",
+                    () -> failureOf(host)
+                            .filter(FailedCommand::isPartOfTransaction)
+                            .isPresent());
             FailedCommand failed = failureOf(host).orElseThrow();
             PaxosNode replica = host.waitingGroups().get(2);
             assertTrue(refusalOf(replica.skipCommand(failed.position(), failed.checksum()))

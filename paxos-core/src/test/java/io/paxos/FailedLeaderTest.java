@@ -52,7 +52,7 @@ final class FailedLeaderTest {
             cluster.await("the task runs", () -> taskRuns.get() && leadsHere.get());
             assertTrue(node.isLeader());
 
-            var unused = node.submit(new byte[1]);
+            var _ = node.submit(new byte[1]);
             cluster.await("the node waits", () -> node.failedCommand().isPresent());
             assertFalse(node.isLeader());
             cluster.await("the task ends", () -> !taskRuns.get() && !leadsHere.get());

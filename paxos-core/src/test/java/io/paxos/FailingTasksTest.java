@@ -113,7 +113,7 @@ class FailingTasksTest {
                 .configure(node -> node.listener(listener).batchCommandsMax(1))
                 .start()) {
             PaxosNode node = cluster.leader();
-            var unused = RunningServers.of(node).observe(new NodeTimings() {
+            var _ = RunningServers.of(node).observe(new NodeTimings() {
                 @Override
                 public void applied(long nanos, int commands) {
                     throw new IllegalStateException();

@@ -49,8 +49,9 @@ class FetchStatusTest {
 
             cluster.start(3, builder -> builder.snapshotFetchBytesPerSecond(STATE_BYTES / 100));
 
-            cluster.await("the leader shows the transfer", () -> fetchingMembers(cluster.leader())
-                    .equals(List.of(new NodeId(3))));
+            cluster.await(
+                    "the leader shows the transfer",
+                    () -> fetchingMembers(cluster.leader()).equals(List.of(new NodeId(3))));
             assertEquals(1, cluster.leader().status().membership().version());
         }
     }

@@ -46,7 +46,7 @@ class HostCallbacksTest {
         });
         applyBlocked.join();
         for (int i = 0; i < count; i++) {
-            var unused = node.submit(incrementCommand()).thenRun(callback);
+            var _ = node.submit(incrementCommand()).thenRun(callback);
         }
         attached.complete(null);
     }

@@ -126,12 +126,14 @@ class HostDirectoriesTest {
             Files.move(replica, root.resolve("damaged"));
 
             hosts.start(3);
-            eventually("n3 has lost its vote", () -> !hosts.host(1)
-                    .layout()
-                    .group(1)
-                    .orElseThrow()
-                    .lostVotes()
-                    .isEmpty());
+            eventually(
+                    "n3 has lost its vote",
+                    () -> !hosts.host(1)
+                            .layout()
+                            .group(1)
+                            .orElseThrow()
+                            .lostVotes()
+                            .isEmpty());
             hosts.host(1).replaceHost(hosts.host(3).node(), TIMEOUT).join();
             hosts.awaitSettled();
             assertEquals(
@@ -149,8 +151,10 @@ class HostDirectoriesTest {
 
             PaxosHost<?> wiped = hosts.start(3, builder -> builder.hosts(four).formatIfEmpty(true));
 
-            hosts.await("the advice", () -> wiped.health().reasons().stream()
-                    .anyMatch(reason -> reason.endsWith("start with join, and run `host replace`")));
+            hosts.await(
+                    "the advice",
+                    () -> wiped.health().reasons().stream()
+                            .anyMatch(reason -> reason.endsWith("start with join, and run `host replace`")));
             assertTrue(wiped.health().isLive());
         }
     }

@@ -85,8 +85,10 @@ class HostMetricsTest {
                             .collect(Collectors.joining(" ")));
 
             host.moveGroup(1, nodes(4, 2, 3), TIMEOUT).join();
-            eventually("the meters of group 1 disappear", () -> registry.getMeters().stream()
-                    .noneMatch(meter -> "1".equals(meter.getId().getTag("group"))));
+            eventually(
+                    "the meters of group 1 disappear",
+                    () -> registry.getMeters().stream()
+                            .noneMatch(meter -> "1".equals(meter.getId().getTag("group"))));
             assertEquals(1, value(host, "paxos.groups.hosted"));
             assertEquals(3, ServerMeters.of(host.metrics()).counts().commandsDone());
 
@@ -97,7 +99,7 @@ class HostMetricsTest {
                     () -> registry.find("paxos.leader").tag("group", "1").gauges().stream()
                             .anyMatch(gauge -> gauge.value() == 1));
 
-            var unused = host.group(2).orElseThrow().node().submit(throwCommand());
+            var _ = host.group(2).orElseThrow().node().submit(throwCommand());
             eventually("group 2 fails", () -> value(host, "paxos.groups.failed") == 1);
             assertEquals(1, value(host, "paxos.ready"));
 
@@ -143,7 +145,7 @@ class HostMetricsTest {
 
             host.deleteGroup(9, TIMEOUT).join();
             eventually("group 9 ends", () -> host.group(9).isEmpty());
-            var unused = host.group(2).orElseThrow().node().submit(GroupCounters.hangCommand());
+            var _ = host.group(2).orElseThrow().node().submit(GroupCounters.hangCommand());
             eventually("one stall shows", () -> value(host, "paxos.apply.stalled.other") > 0.1);
             assertEquals(3, value(host, "paxos.commands.other.done"));
             counters.close();
@@ -237,7 +239,9 @@ class HostMetricsTest {
                     .isCommitted());
         }
         String name = "paxos.groups.transactions.committed";
-        eventually("the meter reads the running host", () -> meters.find(name).functionCounters().stream()
-                .anyMatch(meter -> meter.count() >= count && meter.count() == value(host, name)));
+        eventually(
+                "the meter reads the running host",
+                () -> meters.find(name).functionCounters().stream()
+                        .anyMatch(meter -> meter.count() >= count && meter.count() == value(host, name)));
     }
 }

@@ -45,7 +45,8 @@ class HostPlansTest {
             hosts.hosts().forEach(host -> host.awaitReady(TIMEOUT));
             assertEquals(1, increment(hosts, 2));
             eventually(
-                    "both hosts have reported", () -> Internals.runtimeOf(first).placement().hosts().values().stream()
+                    "both hosts have reported",
+                    () -> Internals.runtimeOf(first).placement().hosts().values().stream()
                             .allMatch(host -> host.usage().bytesOf(host.node().number()) == 900));
             assertEquals(
                     Map.of(), first.layout().host(new NodeId(2)).orElseThrow().addresses());
@@ -78,9 +79,11 @@ class HostPlansTest {
     void placementSpreadsToANewZone() throws Exception {
         try (var hosts = counters.on(root, 3, 1).build()) {
             for (int host = 1; host <= 3; host++) {
-                hosts.start(host, builder -> builder.zone(new NodeId(1), "a")
-                        .zone(new NodeId(2), "a")
-                        .zone(new NodeId(3), "b"));
+                hosts.start(
+                        host,
+                        builder -> builder.zone(new NodeId(1), "a")
+                                .zone(new NodeId(2), "a")
+                                .zone(new NodeId(3), "b"));
             }
             PaxosHost<?> first = hosts.host(1);
             first.awaitReady(TIMEOUT);

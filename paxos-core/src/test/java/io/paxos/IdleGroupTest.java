@@ -70,7 +70,7 @@ class IdleGroupTest {
         try (var hosts = counters.on(root, 1, 1).start()) {
             PaxosNode node = replicas(hosts).get(0);
             var leadership = new CompletableFuture<Leadership>();
-            var unused = node.whileLeading(period -> {
+            var _ = node.whileLeading(period -> {
                 leadership.complete(period);
                 return () -> {};
             });

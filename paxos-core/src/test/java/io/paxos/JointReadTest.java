@@ -104,11 +104,12 @@ class JointReadTest {
                         .add(Accounts.add(ANN, 1))
                         .add(Accounts.add(BOB, 1))
                         .commit(TIMEOUT);
-                hosts.await("the lock is taken", () -> Internals.rulesOf(
-                                hosts.leader(1).node())
-                        .exchange()
-                        .reads()
-                        .hasLocks());
+                hosts.await(
+                        "the lock is taken",
+                        () -> Internals.rulesOf(hosts.leader(1).node())
+                                .exchange()
+                                .reads()
+                                .hasLocks());
                 var plain = host.query(ReadLevel.at(host.presentTime().plusSeconds(1)), Accounts.get(ANN));
                 var brief = host.jointRead().add(ANN, Accounts.get(ANN)).run(Duration.ofSeconds(1));
                 var patient = host.jointRead().add(ANN, Accounts.get(ANN)).run(TIMEOUT);

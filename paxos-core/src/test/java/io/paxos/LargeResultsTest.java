@@ -84,7 +84,7 @@ class LargeResultsTest {
             try {
                 hosts.await("the host is not ready", () -> {
                     for (int i = 0; i < 8; i++) {
-                        var unused = host.log(1)
+                        var _ = host.log(1)
                                 .execute(new byte[1], TIMEOUT)
                                 .thenApply(outcome -> Thread.currentThread().equals(caller) || release.join());
                     }

@@ -138,7 +138,7 @@ class LeaderTaskTest {
             assertNext(node, "starts");
             assertFalse(leaderships.get(0).isActive());
 
-            var unused = node.read(ReadLevel.LOCAL, () -> {
+            var _ = node.read(ReadLevel.LOCAL, () -> {
                 throw new AssertionError("stops the node");
             });
 

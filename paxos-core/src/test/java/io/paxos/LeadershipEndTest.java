@@ -106,8 +106,9 @@ class LeadershipEndTest {
                     cluster.node(2).changeMembership(change, TIMEOUT).join();
             assertInstanceOf(MembershipOutcome.Done.class, outcome, outcome::toString);
             eventually("the node is removed", () -> node.status().role() == NodeStatus.Role.REMOVED);
-            eventually("the listener learns of the loss", () -> List.of("no leader", "leader n2")
-                    .contains(events.get(events.size() - 1)));
+            eventually(
+                    "the listener learns of the loss",
+                    () -> List.of("no leader", "leader n2").contains(events.get(events.size() - 1)));
             assertEquals(Optional.empty(), node.leader().filter(new NodeId(1)::equals));
         }
     }

@@ -58,9 +58,12 @@ class LearnersTest {
             cluster.node(1).submitAndWait(bytes("a"), TIMEOUT);
             PaxosNode learner = cluster.node(4);
             assertEquals("2", text(learner.submitAndWait(bytes("b"), TIMEOUT)));
-            eventually("all apply both", () -> Stream.of(1, 2, 3, 4)
-                    .allMatch(node ->
-                            cluster.machine(cluster.node(node)).applied().equals(List.of("a", "b"))));
+            eventually(
+                    "all apply both",
+                    () -> Stream.of(1, 2, 3, 4)
+                            .allMatch(node -> cluster.machine(cluster.node(node))
+                                    .applied()
+                                    .equals(List.of("a", "b"))));
 
             DetailedStatus status = DetailedStatus.of(learner.status());
             assertEquals(NodeStatus.Role.LEARNER, status.role());

@@ -125,7 +125,7 @@ class LocalReadsTest {
     /** Submits a command that reaches both followers, but is not chosen. */
     private void leaveInFlight(String key) {
         losesVotes = true;
-        var unused = leader.submit(bytes(key));
+        var _ = leader.submit(bytes(key));
         cluster.await("the reader has the proposal", () -> voters.contains(reader.node()));
     }
 

@@ -115,10 +115,12 @@ class LogReaderTest {
                 var refused = failureOf(IllegalArgumentException.class, reader.read(new Position(slot, 0), TIMEOUT));
                 assertTrue(refused.getMessage().contains("is beyond the end of the log, which is " + end));
             }
-            assertThrows(IllegalArgumentException.class, () -> reader.read(end, Duration.ofMillis(-1))
-                    .join());
-            assertThrows(IllegalArgumentException.class, () -> reader.hold("two words", end)
-                    .join());
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () -> reader.read(end, Duration.ofMillis(-1)).join());
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () -> reader.hold("two words", end).join());
         }
     }
 
@@ -155,9 +157,11 @@ class LogReaderTest {
             failureOf(OverloadedException.class, reader.read(end, Duration.ZERO));
 
             reads.get(0).cancel(false);
-            cluster.await("the cancelled read has ended", () -> reader.read(end, Duration.ZERO)
-                    .handle((page, thrown) -> thrown == null)
-                    .join());
+            cluster.await(
+                    "the cancelled read has ended",
+                    () -> reader.read(end, Duration.ZERO)
+                            .handle((page, thrown) -> thrown == null)
+                            .join());
 
             cluster.stop(cluster.leader());
             failureOf(NodeClosedException.class, reads.get(1));

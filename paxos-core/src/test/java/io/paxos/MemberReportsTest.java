@@ -141,8 +141,10 @@ class MemberReportsTest {
                 assertTrue(refusal.contains("Restore once: start the others empty with --join"), refusal);
             }
             cluster.stop(cluster.node(2));
-            cluster.start(2, new RecordingMachine(), builder -> builder.directory(directory.resolve("empty"))
-                    .join(true));
+            cluster.start(
+                    2,
+                    new RecordingMachine(),
+                    builder -> builder.directory(directory.resolve("empty")).join(true));
             cluster.node(1).awaitReady(TIMEOUT);
             assertEquals(List.of(), cluster.machine(cluster.node(1)).applied());
         }

@@ -180,7 +180,7 @@ class NodeApiTest {
         Semaphore permits = new Semaphore(100);
         for (int i = 0; i < 1_000; i++) {
             permits.acquire();
-            var unused = node.submit(bytes("a"), TIMEOUT).whenComplete((result, failure) -> permits.release());
+            var _ = node.submit(bytes("a"), TIMEOUT).whenComplete((result, failure) -> permits.release());
         }
         permits.acquire(100);
         assertEquals(1_000, machine.applied.size());

@@ -125,7 +125,7 @@ class NodeMetricsTest {
             new PaxosMetrics(cluster.node(1)).bindTo(registry);
             eventually("the node leads", () -> gauge("paxos.leader") == 1);
             CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-            var unused = RunningServers.of(cluster.node(1)).observe(new NodeTimings() {
+            var _ = RunningServers.of(cluster.node(1)).observe(new NodeTimings() {
                 @Override
                 public void sampled(NodeCounts counts) {
                     resumed.join();

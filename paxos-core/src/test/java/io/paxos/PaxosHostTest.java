@@ -74,8 +74,10 @@ class PaxosHostTest {
             hosts.host(1).addHost(N4, "", "", TIMEOUT).join();
             hosts.awaitSettled();
             eventually("each host leads one group", () -> leaderCounts(hosts).equals(List.of(1L, 1L, 1L, 1L)));
-            eventually("three replicas on each host", () -> IntStream.rangeClosed(1, 4)
-                    .allMatch(host -> replicaDirectories(hosts, host).size() == 3));
+            eventually(
+                    "three replicas on each host",
+                    () -> IntStream.rangeClosed(1, 4)
+                            .allMatch(host -> replicaDirectories(hosts, host).size() == 3));
             assertEquals(
                     Map.of("redis", "127.0.0.1:7204"),
                     hosts.host(1).layout().host(N4).orElseThrow().addresses());
@@ -83,12 +85,15 @@ class PaxosHostTest {
             hosts.host(2).drainHost(N1, TIMEOUT).join();
             hosts.awaitSettled();
             assertEquals(Optional.empty(), hosts.host(2).layout().host(N1));
-            eventually("n1 has deleted its replicas", () -> replicaDirectories(hosts, 1)
-                    .isEmpty());
-            eventually("n1 knows", () -> hosts.host(1)
-                    .health()
-                    .reasons()
-                    .contains("n1 is drained. Stop it, and delete its directory"));
+            eventually(
+                    "n1 has deleted its replicas",
+                    () -> replicaDirectories(hosts, 1).isEmpty());
+            eventually(
+                    "n1 knows",
+                    () -> hosts.host(1)
+                            .health()
+                            .reasons()
+                            .contains("n1 is drained. Stop it, and delete its directory"));
             hosts.stop(hosts.host(1));
             IntStream.rangeClosed(1, 4).forEach(group -> assertEquals(2, increment(hosts, group)));
         }
@@ -109,10 +114,12 @@ class PaxosHostTest {
             other.hold("cdc", other.end().join()).join();
 
             first.moveGroup(1, nodes(1, 2, 4), TIMEOUT).join();
-            eventually("n4 has caught up", () -> hosts.host(4)
-                    .group(1)
-                    .filter(group -> group.node().status().isReady())
-                    .isPresent());
+            eventually(
+                    "n4 has caught up",
+                    () -> hosts.host(4)
+                            .group(1)
+                            .filter(group -> group.node().status().isReady())
+                            .isPresent());
             assertFalse(first.awaitSettled(Duration.ofSeconds(1)));
             assertEquals(
                     List.of("group 1 moves from [n1, n2, n3] to [n1, n2, n4], and waits for the holds [audit] on n3"),
@@ -133,10 +140,12 @@ class PaxosHostTest {
             hosts.stop(hosts.host(3));
             Files.move(hosts.directory(3), root.resolve("lost"));
             hosts.start(3, builder -> builder.join(true));
-            eventually("the lost votes are known", () -> hosts.host(1)
-                    .health()
-                    .reasons()
-                    .contains("groups 1, 2: n3 has lost its vote with its directory; run host replace n3"));
+            eventually(
+                    "the lost votes are known",
+                    () -> hosts.host(1)
+                            .health()
+                            .reasons()
+                            .contains("groups 1, 2: n3 has lost its vote with its directory; run host replace n3"));
 
             hosts.host(1).replaceHost(N3, TIMEOUT).join();
             hosts.awaitSettled();
@@ -153,8 +162,10 @@ class PaxosHostTest {
                 counters) {
             var unusedThrow = hosts.replica(1).node().execute(throwCommand());
             var unusedHang = hosts.replica(2).node().execute(hangCommand());
-            eventually("group 1 has stopped", () -> hosts.hosts().stream()
-                    .anyMatch(host -> host.failedGroups().containsKey(1)));
+            eventually(
+                    "group 1 has stopped",
+                    () -> hosts.hosts().stream()
+                            .anyMatch(host -> host.failedGroups().containsKey(1)));
             for (long expected = 1; expected <= 20; expected++) {
                 assertEquals(expected, increment(hosts, 3));
             }
@@ -201,8 +212,10 @@ class PaxosHostTest {
 
             assertEquals("cannot delete group 1: it owns hash slots", refusalOf(host.deleteGroup(1, TIMEOUT)));
             host.deleteGroup(70, TIMEOUT).join();
-            eventually("the directories are deleted", () -> IntStream.rangeClosed(1, 3)
-                    .allMatch(each -> replicaDirectories(hosts, each).size() == 1));
+            eventually(
+                    "the directories are deleted",
+                    () -> IntStream.rangeClosed(1, 3)
+                            .allMatch(each -> replicaDirectories(hosts, each).size() == 1));
             assertEquals("group 70 was deleted; use another number", refusalOf(host.createGroupIfAbsent(70, TIMEOUT)));
         }
     }

@@ -172,8 +172,9 @@ class PaxosNodeTest {
                     () -> leader.transferLeadership(leader.status().node()));
             assertThrows(IllegalArgumentException.class, () -> leader.transferLeadership(new NodeId(4)));
             cluster.stop(followers.get(1));
-            eventually("the third is missed", () -> refusal(cluster.leader().transferLeadership(third))
-                    .contains("is unreachable"));
+            eventually(
+                    "the third is missed",
+                    () -> refusal(cluster.leader().transferLeadership(third)).contains("is unreachable"));
             other.submitAndWait(bytes("still there"), TIMEOUT);
             cluster.stop(leader);
             assertEquals("no transfer: the node has ended", refusal(leader.transferLeadership()));
@@ -280,8 +281,9 @@ class PaxosNodeTest {
         try (var cluster = TestCluster.of(3, RecordingMachine::new)) {
             PaxosNode leader = cluster.leader();
             NodeId id = leader.status().node();
-            cluster.followers().forEach(follower -> cluster.network()
-                    .cut(id, follower.status().node()));
+            cluster.followers()
+                    .forEach(follower ->
+                            cluster.network().cut(id, follower.status().node()));
             UnknownOutcomeException unknown = assertThrows(
                     UnknownOutcomeException.class, () -> leader.submitAndWait(bytes("x"), Duration.ofMillis(200)));
             assertTrue(unknown.mayHaveBeenApplied());
@@ -320,8 +322,9 @@ class PaxosNodeTest {
             for (int i = 0; i < 10; i++) {
                 taken.add(node.submit(bytes("c" + i)));
             }
-            ExecutionException failure = assertThrows(ExecutionException.class, () -> node.submit(bytes("one more"))
-                    .get());
+            ExecutionException failure = assertThrows(
+                    ExecutionException.class,
+                    () -> node.submit(bytes("one more")).get());
             assertInstanceOf(OverloadedException.class, failure.getCause());
             go.countDown();
             for (int i = 0; i < 10; i++) {
@@ -396,7 +399,7 @@ class PaxosNodeTest {
             PaxosNode node = cluster.node(1);
             CompletableFuture<byte[]> result = new CompletableFuture<>();
             CompletableFuture<String> thread =
-                    result.thenApply(unused -> Thread.currentThread().getName());
+                    result.thenApply(_ -> Thread.currentThread().getName());
             node.submit(bytes("x")).thenAccept(result::complete).get(30, TimeUnit.SECONDS);
             assertTrue(List.of("host", Thread.currentThread().getName()).contains(thread.get(30, TimeUnit.SECONDS)));
         }

@@ -55,8 +55,9 @@ class ReadsTest {
                 for (int reader = 1; reader <= 3; reader++) {
                     RecordingMachine machine = cluster.machine(cluster.node(reader));
                     ReadResult<Integer> read = cluster.node(reader)
-                            .read(ReadLevel.LINEARIZABLE, () -> machine.applied()
-                                    .size())
+                            .read(
+                                    ReadLevel.LINEARIZABLE,
+                                    () -> machine.applied().size())
                             .get(30, TimeUnit.SECONDS);
                     assertEquals(number, read.value());
                     assertEquals(Duration.ZERO, read.age().orElseThrow());
@@ -93,8 +94,9 @@ class ReadsTest {
                         .get(30, TimeUnit.SECONDS);
                 RecordingMachine second = cluster.machine(cluster.node(2));
                 ReadResult<Integer> later = cluster.node(2)
-                        .read(ReadLevel.atLeast(seen.slot()), () -> second.applied()
-                                .size())
+                        .read(
+                                ReadLevel.atLeast(seen.slot()),
+                                () -> second.applied().size())
                         .get(30, TimeUnit.SECONDS);
                 assertTrue(later.value() >= seen.value(), later + " after " + seen);
                 assertTrue(later.slot() >= seen.slot(), later + " after " + seen);
@@ -129,8 +131,10 @@ class ReadsTest {
                 cluster.node(asked).submitAndWait(bytes("x" + i), TIMEOUT);
                 int reader = 1 + (i / 3) % 3;
                 RecordingMachine machine = cluster.machine(cluster.node(reader));
-                assertEquals(i, valueOf(cluster.node(reader).read(ReadLevel.LEASED, () -> machine.applied()
-                        .size())));
+                assertEquals(
+                        i,
+                        valueOf(cluster.node(reader)
+                                .read(ReadLevel.LEASED, () -> machine.applied().size())));
             }
         }
     }

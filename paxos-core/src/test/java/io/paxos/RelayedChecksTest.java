@@ -188,9 +188,11 @@ class RelayedChecksTest {
                 assertEquals("2", submit(cluster.host(2).log(1), "add"));
                 assertEquals(0, hanging.availablePermits(), "the copies of the command block no further thread");
 
-                cluster.await("the health names it", () -> cluster.host(1).health().reasons().stream()
-                        .anyMatch(reason ->
-                                reason.startsWith("group 1: validate(), keys() or requiredRelease() has hung")));
+                cluster.await(
+                        "the health names it",
+                        () -> cluster.host(1).health().reasons().stream()
+                                .anyMatch(reason -> reason.startsWith(
+                                        "group 1: validate(), keys() or requiredRelease() has hung")));
                 resumed.complete(null);
                 cluster.await(
                         "the reason ends",

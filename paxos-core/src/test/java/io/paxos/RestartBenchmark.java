@@ -136,7 +136,7 @@ public final class RestartBenchmark {
         }
         System.out.println(
                 RESULT + (end - begin) / 1_000_000 + " " + calls + " " + commands * 1_000_000_000L / (end - ready));
-        var unused = System.in.read(); // Waits for the kill.
+        var _ = System.in.read(); // Waits for the kill.
     }
 
     private static StateMachine machine() {

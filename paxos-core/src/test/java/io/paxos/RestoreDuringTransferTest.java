@@ -103,8 +103,9 @@ class RestoreDuringTransferTest {
             cluster.start(3);
             awaitState(cluster);
             assertEquals(List.of("prepare", "replace"), calls);
-            cluster.await("the second state no longer counts", () -> !Internals.runtimeOf(cluster.node(3))
-                    .isRestoring());
+            cluster.await(
+                    "the second state no longer counts",
+                    () -> !Internals.runtimeOf(cluster.node(3)).isRestoring());
         }
     }
 
@@ -147,10 +148,11 @@ class RestoreDuringTransferTest {
         try (TestCluster<LargeCounter> cluster = clusterWithLaggingNode()) {
             cluster.start(3, builder -> builder.snapshotFetchBytesPerSecond(PADDING_BYTES / 100));
             cluster.await("the preparation has begun", () -> calls.contains("prepare"));
-            cluster.await("the status shows it", () -> DetailedStatus.of(
-                            cluster.node(3).status())
-                    .snapshotProgress()
-                    .isPresent());
+            cluster.await(
+                    "the status shows it",
+                    () -> DetailedStatus.of(cluster.node(3).status())
+                            .snapshotProgress()
+                            .isPresent());
             assertFalse(DetailedStatus.of(cluster.node(3).status())
                     .snapshotProgress()
                     .orElseThrow()

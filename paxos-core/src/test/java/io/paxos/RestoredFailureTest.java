@@ -111,7 +111,7 @@ final class RestoredFailureTest {
     }
 
     private static void failAtASeries(PaxosNode node, TestCluster<?> cluster) {
-        var unused = node.submitAll(List.of("b", "bad1", "c", "bad2", "d").stream()
+        var _ = node.submitAll(List.of("b", "bad1", "c", "bad2", "d").stream()
                 .map(Codec.STRING::encode)
                 .toList());
         cluster.await("the node waits", () -> node.failedCommand().isPresent());
@@ -277,7 +277,7 @@ final class RestoredFailureTest {
                 .start()) {
             PaxosNode odd = cluster.restart(cluster.node(3), CommandCounter.VALUE::faulty);
             odd.awaitReady(CounterCalls.TIMEOUT);
-            var unused = CounterCalls.send(cluster.node(1), "bad");
+            var _ = CounterCalls.send(cluster.node(1), "bad");
             cluster.await(
                     "n3 knows what the others have done",
                     () -> odd.needsOperator()
@@ -349,7 +349,7 @@ final class RestoredFailureTest {
         Path backups = home.resolve("backups");
         try (var cluster = TestHostCluster.of(3, 1, group -> new InMemory())) {
             write(cluster.host(1).log(1), "a");
-            var unused = cluster.host(1).log(1).submit(Codec.STRING.encode("bad"));
+            var _ = cluster.host(1).log(1).submit(Codec.STRING.encode("bad"));
             cluster.await(
                     "the replica waits",
                     () -> cluster.host(1).health().toString().contains("All voters have failed there"));

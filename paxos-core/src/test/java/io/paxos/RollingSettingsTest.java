@@ -40,9 +40,9 @@ final class RollingSettingsTest {
     Path home;
 
     /** One value of a setting, and how the health shows it. */
-    private record Value(String shown, Consumer<NodeBuilder> setter) {}
+    record Value(String shown, Consumer<NodeBuilder> setter) {}
 
-    private record Change(String setting, Value before, Value after) {
+    record Change(String setting, Value before, Value after) {
         @Override
         public String toString() {
             return setting;
@@ -81,8 +81,9 @@ final class RollingSettingsTest {
     }
 
     private static Value withLeases(int millis) {
-        return new Value("from " + millis + " ms", node -> node.leasedReads(100_000)
-                .electionTimeout(Duration.ofMillis(millis), Duration.ofSeconds(1)));
+        return new Value(
+                "from " + millis + " ms",
+                node -> node.leasedReads(100_000).electionTimeout(Duration.ofMillis(millis), Duration.ofSeconds(1)));
     }
 
     @Test
@@ -119,8 +120,9 @@ final class RollingSettingsTest {
             cluster.start(number, to.setter);
             List<String> reasons = expected.get(number - 1);
             for (PaxosNode node : cluster.nodes()) {
-                cluster.await(node.node() + " reports " + reasons, () -> differencesIn(node.health())
-                        .equals(reasons));
+                cluster.await(
+                        node.node() + " reports " + reasons,
+                        () -> differencesIn(node.health()).equals(reasons));
                 assertServes(node);
             }
         }
@@ -149,9 +151,11 @@ final class RollingSettingsTest {
                 .directory(home)
                 .start()) {
             cluster.stop(cluster.host(3));
-            cluster.start(3, host -> host.clockErrorMax(Duration.ofMillis(1))
-                    .eachReplica((replica, group) ->
-                            replica.batchBytesMax(2 << 20).automaticReleaseMax(group == 2 ? 1 : 0)));
+            cluster.start(
+                    3,
+                    host -> host.clockErrorMax(Duration.ofMillis(1))
+                            .eachReplica((replica, group) ->
+                                    replica.batchBytesMax(2 << 20).automaticReleaseMax(group == 2 ? 1 : 0)));
             List<String> expected = List.of(
                     difference("batchBytesMax", "1048576 on [n1, n2], 2097152 on [n3]"),
                     difference("clockErrorMax", "none on [n1, n2], 1000 microseconds on [n3]"),

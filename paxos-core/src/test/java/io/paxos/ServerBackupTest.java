@@ -200,7 +200,7 @@ class ServerBackupTest {
         try (var hosts = new GroupCounters().on(root.resolve("hosts"), 1, 2).start()) {
             PaxosHost<?> host = hosts.host(1);
             assertEquals(1, increment(hosts, 2));
-            var unused = hosts.replica(1).node().execute(GroupCounters.throwCommand());
+            var _ = hosts.replica(1).node().execute(GroupCounters.throwCommand());
             eventually("the failure", () -> host.failedGroups().containsKey(1));
 
             assertRefused("but none of group 1. Group 1: group 1 has stopped on n1", () -> host.backup(backups));

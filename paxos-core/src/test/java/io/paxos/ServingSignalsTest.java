@@ -126,8 +126,9 @@ class ServingSignalsTest {
             assertTrue(absent.health().reasons().toString().contains("bytes of a snapshot came from"));
             cluster.await("the metric has the code", () -> isMetered(absent, ProblemCode.CATCHING_UP));
             List<String> expected = number == 3 ? List.of(cannotTakeOver(3)) : List.of();
-            cluster.await("n1 reports " + expected, () -> restartObstacles(cluster.node(1))
-                    .equals(expected));
+            cluster.await(
+                    "n1 reports " + expected,
+                    () -> restartObstacles(cluster.node(1)).equals(expected));
         }
     }
 
@@ -146,7 +147,7 @@ class ServingSignalsTest {
 
             List<PaxosNode> waiting = hasWitness ? List.of(cluster.node(2)) : List.of(cluster.node(2), cluster.node(3));
             waiting.forEach(node -> cluster.machine(node).isBroken = true);
-            var unused = last.execute(incrementCommand(), TIMEOUT);
+            var _ = last.execute(incrementCommand(), TIMEOUT);
             CounterCalls.awaitFailure(cluster, waiting);
             cluster.await("n1 is ready", last::isReady);
 
@@ -169,7 +170,7 @@ class ServingSignalsTest {
             leader.submitAndWait(incrementCommand(), TIMEOUT);
             cluster.await("it is restartable", () -> restartObstacles(leader).isEmpty());
             try {
-                var unused = CompletableFuture.runAsync(
+                var _ = CompletableFuture.runAsync(
                         () -> hanging.query(ReadLevel.LINEARIZABLE, new byte[1]).join());
                 cluster.await("it hangs", () -> codesOf(hanging).contains(ProblemCode.STALLED));
 
@@ -212,11 +213,14 @@ class ServingSignalsTest {
                     "the replica runs", () -> hosts.host(number).group(group).isPresent());
             hosts.host(number).group(group).orElseThrow().stateMachine().isBroken = true;
         }
-        var unused = hosts.replica(group).node().execute(incrementCommand(), TIMEOUT);
+        var _ = hosts.replica(group).node().execute(incrementCommand(), TIMEOUT);
         for (int number : numbers) {
-            hosts.await("all hosts know the failure", () -> hosts.hosts().stream()
-                    .allMatch(host ->
-                            host.layout().failedGroupsOn(new NodeId(number)).contains(group)));
+            hosts.await(
+                    "all hosts know the failure",
+                    () -> hosts.hosts().stream()
+                            .allMatch(host -> host.layout()
+                                    .failedGroupsOn(new NodeId(number))
+                                    .contains(group)));
         }
     }
 

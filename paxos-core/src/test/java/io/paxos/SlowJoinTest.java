@@ -40,7 +40,7 @@ class SlowJoinTest {
 
     private void keepWriting(PaxosNode node) {
         if (isLoaded) {
-            var unused = node.submit(new byte[100]).thenRun(() -> {
+            var _ = node.submit(new byte[100]).thenRun(() -> {
                 answers.incrementAndGet();
                 keepWriting(node);
             });

@@ -132,7 +132,7 @@ class StateMachineFailuresTest {
         };
         PaxosNode node = start(builder -> builder.batchCommandsMax(1));
         for (int i = 0; i < 256; i++) {
-            var unused = node.submit(bytes("a"), TIMEOUT);
+            var _ = node.submit(bytes("a"), TIMEOUT);
         }
         assertEquals("b", text(node.submitAndWait(bytes("b"), TIMEOUT)));
         assertEquals(1, calls.get());

@@ -257,7 +257,7 @@ class StateOnDiskTest {
             cluster.stop(cluster.node(3));
             cluster.nodes().forEach(node -> addUntilTrimmed(node, 0));
             PaxosNode joining = cluster.start(4, new SumStore.InMemory(), builder -> {});
-            var unused = cluster.leader()
+            var _ = cluster.leader()
                     .changeMembership(
                             MembershipChange.from(cluster.leader().status().membership())
                                     .add(new NodeId(4)),

@@ -73,7 +73,7 @@ class StoredPositionsTest {
 
             hosts.kill(host);
             PaxosHost<?> restarted = hosts.restart(host);
-            var unused = nextSlotOfGroupOne(restarted);
+            var _ = nextSlotOfGroupOne(restarted);
             var rows = restarted.log(1).query(ReadLevel.LINEARIZABLE, Codec.LONG.encode(deadline));
             assertEquals(2, Codec.LONG.decode(rows.join().value()));
         }

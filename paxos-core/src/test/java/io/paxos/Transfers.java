@@ -51,7 +51,7 @@ public final class Transfers implements AutoCloseable {
                         .add(Accounts.add(from, -number))
                         .add(Accounts.add(to, number))
                         .commit();
-        var unused = transfer.thenRunAsync(this::next);
+        var _ = transfer.thenRunAsync(this::next);
     }
 
     /** Returns how many transfers have ended. */

@@ -220,7 +220,7 @@ class UndoneCommandTest {
     }
 
     private static void assertStopsAtBad(TestCluster<?> cluster) throws InterruptedException {
-        var unused = send(cluster.node(1), "bad");
+        var _ = send(cluster.node(1), "bad");
 
         String reason = cluster.node(1).awaitEnd().reason();
         assertTrue(reason.contains("the state machine threw at position"), reason);

@@ -145,7 +145,7 @@ class WaitingForCapacityTest {
         caller.start();
         awaitWaiting(caller);
 
-        var unused = callers.submit(node::close);
+        var _ = callers.submit(node::close);
 
         assertThrows(NodeClosedException.class, outcome.get()::resultOrThrow);
     }

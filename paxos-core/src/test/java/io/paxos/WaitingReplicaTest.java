@@ -105,7 +105,7 @@ class WaitingReplicaTest {
             PaxosHost<?> host = cluster.host(1);
             PaxosNode node = host.group(1).orElseThrow().node();
             for (int number = 1; number <= 3; number++) {
-                var unused = cluster.host(number).group(1).orElseThrow().node().whileLeading(leadership -> {
+                var _ = cluster.host(number).group(1).orElseThrow().node().whileLeading(leadership -> {
                     tasks.incrementAndGet();
                     return tasks::decrementAndGet;
                 });
@@ -125,9 +125,11 @@ class WaitingReplicaTest {
                     assertThrows(CompletionException.class, node.snapshot()::join)
                             .getCause());
             assertThrows(IOException.class, () -> host.backup(root));
-            assertThrows(CompletionException.class, () -> added.log(1)
-                    .query(ReadLevel.LINEARIZABLE, GOOD, Duration.ofMillis(200))
-                    .join());
+            assertThrows(
+                    CompletionException.class,
+                    () -> added.log(1)
+                            .query(ReadLevel.LINEARIZABLE, GOOD, Duration.ofMillis(200))
+                            .join());
             host.replaceHost(new NodeId(2), TIMEOUT).join();
             host.moveGroup(1, List.of(new NodeId(1), new NodeId(2), added.node()), TIMEOUT)
                     .join();
@@ -209,7 +211,7 @@ class WaitingReplicaTest {
         try (var cluster = oneHost(MEMORY::faulty)) {
             PaxosHost<?> host = cluster.start(1, builder -> builder.eachReplica(replica -> replica.listener(listener)));
             host.awaitReady(TIMEOUT);
-            var unused = host.log(1).execute(BAD);
+            var _ = host.log(1).execute(BAD);
 
             assertTrue(
                     reported.join().matches(".*: java.lang.ArithmeticException\\. .* \\| cannot handle bad"),
@@ -247,7 +249,7 @@ class WaitingReplicaTest {
             PaxosNode voter = cluster.node(1);
             PaxosNode learner = cluster.restart(cluster.node(2), MEMORY::corrected);
             learner.awaitReady(TIMEOUT);
-            var unused = voter.execute(BAD);
+            var _ = voter.execute(BAD);
             eventually("the failure", () -> voter.failedCommand().isPresent());
             FailedCommand failed = voter.failedCommand().orElseThrow();
             eventually(
@@ -297,7 +299,7 @@ class WaitingReplicaTest {
         try (var cluster = oneHost(WaitingReplicaTest::stateless)) {
             PaxosHost<?> host = cluster.start(1);
             host.awaitReady(TIMEOUT);
-            var unused = host.log(1).execute(BAD);
+            var _ = host.log(1).execute(BAD);
             awaitFailure(host, "All voters have failed there");
 
             skip(host.waitingGroups().get(1));
@@ -314,7 +316,7 @@ class WaitingReplicaTest {
                 .configure(node -> node.onFailedCommand(Policy.WAIT))
                 .start()) {
             PaxosNode node = cluster.node(1);
-            var unused = node.execute(BAD);
+            var _ = node.execute(BAD);
             eventually("the failure", () -> node.failedCommand().isPresent());
             assertFalse(node.needsOperator());
 

@@ -163,7 +163,7 @@ class WholeCommandTest {
         try (var cluster = TestCluster.of(1, WholeCommandTest::newCounterWithoutSnapshots)) {
             add(cluster.node(1), "a");
 
-            var unused = send(cluster.node(1), "bad");
+            var _ = send(cluster.node(1), "bad");
 
             NodeEnd end = cluster.node(1).awaitEnd();
             assertTrue(end.reason().contains("After a restart, the node continues without the command"), end::reason);
@@ -206,10 +206,12 @@ class WholeCommandTest {
             PaxosHost<StateMachine> host = cluster.host(1);
             add(host.log(1), "to 2 bad message");
             add(host.log(1), "to 2 good message");
-            cluster.await("the good message arrives", () -> host.log(2)
-                    .query(ReadLevel.LINEARIZABLE, new byte[0], TIMEOUT)
-                    .handle((count, failure) -> failure == null && Codec.LONG.decode(count.value()) == 1)
-                    .join());
+            cluster.await(
+                    "the good message arrives",
+                    () -> host.log(2)
+                            .query(ReadLevel.LINEARIZABLE, new byte[0], TIMEOUT)
+                            .handle((count, failure) -> failure == null && Codec.LONG.decode(count.value()) == 1)
+                            .join());
 
             TransactionOutcome outcome = host.transaction()
                     .add(1, Codec.STRING.encode("first"))

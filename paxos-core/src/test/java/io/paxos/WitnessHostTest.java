@@ -173,7 +173,7 @@ class WitnessHostTest {
             byte[] large = bytes("{a}" + "x".repeat(32 << 10));
             ReplicatedLog log = hosts.host(1).forKey("a");
             hosts.await("the limit", () -> {
-                var unused = log.execute(large, Duration.ofSeconds(1)).join();
+                var _ = log.execute(large, Duration.ofSeconds(1)).join();
                 return hosts.host(1).health().toString().contains("the witness n3 is full");
             });
             PaxosNode replica = hosts.leader(hosts.host(1).groupOf("a")).node();

@@ -217,8 +217,9 @@ class WitnessTest implements AutoCloseable {
         PaxosNode c = cluster.start(4);
 
         // The address enters the session of A after the write.
-        assertInstanceOf(MembershipOutcome.Done.class, change(a, change -> change.remove(b.node())
-                .add(c.node(), "n4:7101")));
+        assertInstanceOf(
+                MembershipOutcome.Done.class,
+                change(a, change -> change.remove(b.node()).add(c.node(), "n4:7101")));
         assertInstanceOf(Outcome.Done.class, waiting.join());
     }
 
@@ -238,7 +239,7 @@ class WitnessTest implements AutoCloseable {
         cluster.stop(b);
         PaxosNode c = cluster.start(4, WITNESS);
         assertInstanceOf(MembershipOutcome.Done.class, change(a, change -> change.addLearner(c.node())));
-        var unused = a.changeMembership(
+        var _ = a.changeMembership(
                 MembershipChange.from(a.status().membership())
                         .remove(w.node())
                         .promote(c.node())
@@ -247,8 +248,9 @@ class WitnessTest implements AutoCloseable {
         cluster.await(
                 "the change is in progress", () -> !a.status().membership().complete());
 
-        assertInstanceOf(MembershipOutcome.Done.class, change(a, change -> change.remove(b.node())
-                .force()));
+        assertInstanceOf(
+                MembershipOutcome.Done.class,
+                change(a, change -> change.remove(b.node()).force()));
         assertEquals(2, write(a, 1));
     }
 
@@ -319,8 +321,9 @@ class WitnessTest implements AutoCloseable {
         start(WITNESS);
         String refusal = "this node is a witness";
         assertInstanceOf(Outcome.Refused.class, w.execute(new byte[1]).join());
-        assertThrows(CompletionException.class, () -> w.query(ReadLevel.LOCAL, new byte[1])
-                .join());
+        assertThrows(
+                CompletionException.class,
+                () -> w.query(ReadLevel.LOCAL, new byte[1]).join());
         assertRefused(refusal, w::reader);
         assertRefused(refusal, () -> SessionGateway.of(w.clients()).attach(new SessionId(0, 1), 1, null));
         assertChangeRefused("n3 is a witness", a, change -> change.demote(w.node()));

@@ -43,14 +43,20 @@ class StoresAcrossGroupsTest {
     }
 
     private static void awaitBalances(TestHostCluster<?> hosts, long ann, long bob) {
-        hosts.await("the outboxes are empty", () -> Stream.of(1, 2)
-                .noneMatch(group ->
-                        Internals.rulesOf(hosts.leader(group).node()).exchange().hasWork()));
-        hosts.await("the balances are " + ann + " and " + bob, () -> transfer(hosts.host(1), ANN, BOB, 0)
-                .commit(TIMEOUT)
-                .join()
-                .resultsOrThrow()
-                .equals(List.of(ann, bob)));
+        hosts.await(
+                "the outboxes are empty",
+                () -> Stream.of(1, 2)
+                        .noneMatch(
+                                group -> Internals.rulesOf(hosts.leader(group).node())
+                                        .exchange()
+                                        .hasWork()));
+        hosts.await(
+                "the balances are " + ann + " and " + bob,
+                () -> transfer(hosts.host(1), ANN, BOB, 0)
+                        .commit(TIMEOUT)
+                        .join()
+                        .resultsOrThrow()
+                        .equals(List.of(ann, bob)));
         hosts.awaitEqualState();
     }
 

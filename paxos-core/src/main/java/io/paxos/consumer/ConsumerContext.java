@@ -45,7 +45,7 @@ final class ConsumerContext {
         } catch (RuntimeException thrown) {
             future = CompletableFuture.failedFuture(thrown);
         }
-        var unused = future.whenComplete((result, thrown) -> threads.execute(() -> {
+        var _ = future.whenComplete((result, thrown) -> threads.execute(() -> {
             if (thrown == null) {
                 onResult.accept(result);
             } else {
@@ -57,7 +57,7 @@ final class ConsumerContext {
 
     /** Like {@link #request}, for a call that is never cancelled. */
     <T> void ask(Supplier<CompletableFuture<T>> call, Consumer<T> onResult, Consumer<Throwable> onFailure) {
-        var unused = request(call, onResult, onFailure);
+        var _ = request(call, onResult, onFailure);
     }
 
     /** Calls the store on a worker. */

@@ -168,7 +168,7 @@ public final class LogConsumer implements AutoCloseable {
             CompletableFuture<?>[] logs = consumers.values().stream()
                     .map(consumer -> await(consumer, null, future))
                     .toArray(CompletableFuture<?>[]::new);
-            var unused = CompletableFuture.allOf(logs).thenRun(() -> threads.complete(() -> future.complete(null)));
+            var _ = CompletableFuture.allOf(logs).thenRun(() -> threads.complete(() -> future.complete(null)));
         }));
     }
 
@@ -194,7 +194,7 @@ public final class LogConsumer implements AutoCloseable {
         GroupConsumer consumer = consumers.get(group);
         CompletableFuture<Boolean> exists =
                 consumer == null ? CompletableFuture.completedFuture(false) : await(consumer, position, future);
-        var unused = exists.thenAccept(isReached -> threads.complete(() -> {
+        var _ = exists.thenAccept(isReached -> threads.complete(() -> {
             if (isReached) {
                 future.complete(null);
             } else {

@@ -34,7 +34,7 @@ public final class PaxosMetrics implements MeterBinder, AutoCloseable {
                 "serviceLevelObjectives");
         this.server = Objects.requireNonNull(server, "server");
         whenStarted(() -> {
-            var unused = ServerMeters.of(server.metrics()); // starts the measurements
+            var _ = ServerMeters.of(server.metrics()); // starts the measurements
         });
     }
 

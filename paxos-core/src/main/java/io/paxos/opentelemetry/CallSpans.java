@@ -98,7 +98,7 @@ record CallSpans(Function<String, SpanBuilder> builders) {
             return source;
         }
         CompletableFuture<T> twin = CommandFuture.like(source);
-        var unused = twin.whenComplete((value, thrown) -> complete(source, value, thrown));
+        var _ = twin.whenComplete((value, thrown) -> complete(source, value, thrown));
         var unusedToo = source.whenComplete((value, thrown) -> {
             try {
                 end(span, value, thrown);

@@ -144,14 +144,11 @@ final class DeterministicFunctions {
         }
 
         private void setResult(@Nullable Object value) throws SQLException {
-            if (value instanceof Long whole) {
-                result(whole.longValue());
-            } else if (value instanceof Double real) {
-                result(real.doubleValue());
-            } else if (value == null) {
-                result();
-            } else {
-                result((String) value);
+            switch (value) {
+                case Long whole -> result(whole.longValue());
+                case Double real -> result(real.doubleValue());
+                case null -> result();
+                default -> result((String) value);
             }
         }
     }

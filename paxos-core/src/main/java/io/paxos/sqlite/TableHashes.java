@@ -171,16 +171,13 @@ final class TableHashes {
         RowHash hash = new RowHash().add(table.name().getBytes(UTF_8));
         for (int i = 1; i <= table.columns().size(); i++) {
             Object value = row.value(i);
-            if (value instanceof Double real && real != (double) real.longValue()) {
-                hash.add(2).add(Double.doubleToLongBits(real));
-            } else if (value instanceof Number whole) {
-                hash.add(1).add(whole.longValue());
-            } else if (value instanceof String text) {
-                hash.add(3).add(text.getBytes(UTF_8));
-            } else if (value instanceof byte[] blob) {
-                hash.add(4).add(blob);
-            } else {
-                hash.add(5);
+            switch (value) {
+                case Double real
+                when real != (double) real.longValue() -> hash.add(2).add(Double.doubleToLongBits(real));
+                case Number whole -> hash.add(1).add(whole.longValue());
+                case String text -> hash.add(3).add(text.getBytes(UTF_8));
+                case byte[] blob -> hash.add(4).add(blob);
+                case null, default -> hash.add(5);
             }
         }
         return hash.value();

@@ -36,7 +36,7 @@ final class JsonCodecs {
     static <T> byte[] encodeReadable(Codec<T> codec, T value) {
         byte[] bytes = codec.encode(value);
         if (formatOf(codec) == null) {
-            var unused = codec.decode(bytes.clone());
+            var _ = codec.decode(bytes.clone());
         }
         return bytes;
     }

@@ -75,7 +75,7 @@ public final class Rows {
         onUse.accept(table);
         declarations.create(table, attempt);
         if (table.isJson() && !replaceable.contains(encodedKey)) {
-            var unused = get(table, key);
+            var _ = get(table, key);
         }
         attempt.put(encodedKey, encodedValue);
         return value;
@@ -133,7 +133,7 @@ public final class Rows {
     private void use(Table<?, ?> table) {
         requireOpen();
         onUse.accept(table);
-        var unused = declarations.exists(table, source);
+        var _ = declarations.exists(table, source);
     }
 
     <V> V decode(Table<?, V> table, StoredRow row) {

@@ -140,7 +140,7 @@ public final class Table<K, V> {
         try {
             bytes = values.encode(value);
             if (json == null) {
-                var unused = values.decode(bytes.clone());
+                var _ = values.decode(bytes.clone());
             }
         } catch (IllegalArgumentException refused) {
             throw new IllegalArgumentException(

@@ -128,10 +128,12 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
 
     /** Waits until a node leads that is not isolated, and returns it. */
     public PaxosNode leader() {
-        return waits.awaitPresent("a node leads", () -> connectedNodes().stream()
-                .filter(node -> node.isLeader() || TestWaits.leadsAtFailedCommand(node))
-                .max(Comparator.comparing(
-                        node -> DetailedStatus.of(node.status()).promised())));
+        return waits.awaitPresent(
+                "a node leads",
+                () -> connectedNodes().stream()
+                        .filter(node -> node.isLeader() || TestWaits.leadsAtFailedCommand(node))
+                        .max(Comparator.comparing(
+                                node -> DetailedStatus.of(node.status()).promised())));
     }
 
     /** Waits for a leader, and returns the other running nodes that are not isolated. */

@@ -137,17 +137,21 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
 
     /** Waits for a ready replica of the group on a host that is not isolated, and returns it. */
     public HostedGroup<M> replica(int group) {
-        return waits.awaitPresent("group " + group + " has a ready replica", () -> connectedReplicas(group)
-                .filter(replica -> replica.node().status().isReady())
-                .findFirst());
+        return waits.awaitPresent(
+                "group " + group + " has a ready replica",
+                () -> connectedReplicas(group)
+                        .filter(replica -> replica.node().status().isReady())
+                        .findFirst());
     }
 
     /** Waits until the group has a leader that is not isolated, and returns it. The hosts may move it at any time. */
     public HostedGroup<M> leader(int group) {
-        return waits.awaitPresent("group " + group + " has a leader", () -> connectedReplicas(group)
-                .filter(replica -> replica.node().isLeader() || TestWaits.leadsAtFailedCommand(replica.node()))
-                .max(Comparator.comparing(
-                        replica -> DetailedStatus.of(replica.node().status()).promised())));
+        return waits.awaitPresent(
+                "group " + group + " has a leader",
+                () -> connectedReplicas(group)
+                        .filter(replica -> replica.node().isLeader() || TestWaits.leadsAtFailedCommand(replica.node()))
+                        .max(Comparator.comparing(replica ->
+                                DetailedStatus.of(replica.node().status()).promised())));
     }
 
     /** Returns a host's directory, which may not exist yet. */
@@ -311,10 +315,12 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
     public void move(int group, int... numbers) {
         List<NodeId> target = IntStream.of(numbers).mapToObj(NodeId::new).toList();
         changeLayout("move group " + group, through -> through.moveGroup(group, target, timeout));
-        await("group " + group + " runs only on " + target, () -> connectedHosts()
-                .filter(host -> !witnesses.contains(host.node()))
-                .allMatch(host ->
-                        target.contains(host.node()) == host.group(group).isPresent()));
+        await(
+                "group " + group + " runs only on " + target,
+                () -> connectedHosts()
+                        .filter(host -> !witnesses.contains(host.node()))
+                        .allMatch(host -> target.contains(host.node())
+                                == host.group(group).isPresent()));
     }
 
     private void changeLayout(String action, Function<PaxosHost<M>, CompletableFuture<Void>> goal) {
@@ -420,10 +426,13 @@ public final class TestHostCluster<M extends StateMachine> implements AutoClosea
     }
 
     private PaxosHost<M> awaitPlacement() {
-        return waits.awaitPresent("the placement is ready", () -> connectedHosts()
-                .filter(host ->
-                        RunningServers.of(host).placementNode().status().isReady() && stays(host, host.layout()))
-                .findFirst());
+        return waits.awaitPresent(
+                "the placement is ready",
+                () -> connectedHosts()
+                        .filter(host ->
+                                RunningServers.of(host).placementNode().status().isReady()
+                                        && stays(host, host.layout()))
+                        .findFirst());
     }
 
     /** Includes every goal that a running host has acknowledged. */

@@ -128,7 +128,7 @@ final class InProcessTransport implements Transport, TransportExtensions {
             droppedFrames.increment();
             return;
         }
-        UnflushedFrames queue = queues.computeIfAbsent(to, unused -> new UnflushedFrames());
+        UnflushedFrames queue = queues.computeIfAbsent(to, _ -> new UnflushedFrames());
         long bytes = encodedLength(frame);
         if (queue.bytes + bytes > linkBytesMax) {
             droppedFrames.increment();

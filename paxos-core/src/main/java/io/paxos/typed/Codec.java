@@ -131,7 +131,7 @@ public final class Codec<T> {
     /** Throws if this is the library's JSON codec, and refuses the value. */
     void requireLossless(T value) {
         if (json != null) {
-            var unused = encode(value);
+            var _ = encode(value);
         }
     }
 

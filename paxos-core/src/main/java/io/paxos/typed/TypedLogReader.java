@@ -45,7 +45,7 @@ public final class TypedLogReader<C> {
     public CompletableFuture<TypedLogPage<C>> read(Position from, Duration wait) {
         CompletableFuture<LogPage> page = reader.read(from, wait);
         CompletableFuture<TypedLogPage<C>> decoded = Futures.map(page, this::decodePage);
-        var unused = decoded.whenComplete((result, thrown) -> page.cancel(false)); // ends an abandoned read
+        var _ = decoded.whenComplete((result, thrown) -> page.cancel(false)); // ends an abandoned read
         return decoded;
     }
 

@@ -442,7 +442,7 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
         byte[] encoded = !isAtRisk ? null : oldFormat == null ? bytes.encode(state) : encodeOrNull(oldFormat);
         return encoded == null
                 ? snapshots.capture(copyIfModified(state), oldFormat)
-                : snapshots.capture(state, unused -> encoded.clone());
+                : snapshots.capture(state, _ -> encoded.clone());
     }
 
     private byte @Nullable [] encodeOrNull(Function<? super S, byte[]> oldFormat) {

@@ -234,8 +234,9 @@ final class LayerTable {
             }
         };
         return haveARow.and(useOnly(
-                "the rows that the table allows", this::rowOf, (from, to) -> MAY_USE.getOrDefault(from, Set.of())
-                        .contains(to)));
+                "the rows that the table allows",
+                this::rowOf,
+                (from, to) -> MAY_USE.getOrDefault(from, Set.of()).contains(to)));
     }
 
     /** Holds whatever the table allows, so that a new entry there cannot tie a layer to a higher one. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -65,7 +66,7 @@ final class SourceSites {
                         String.join("\n", lines.subList(Math.max(first, i - 4), i))));
             }
         }
-        return sites;
+        return Collections.unmodifiableList(sites);
     }
 
     /** Returns the outermost line that encloses the given one, and declares no type. */

@@ -15,7 +15,7 @@ public class RoundTable {
 
     /** Adds the next round of a case, with a figure for each column. */
     public final void add(String name, Map<String, Double> row) {
-        List<Map<String, Double>> rounds = roundsByCase.computeIfAbsent(name, unused -> new ArrayList<>());
+        List<Map<String, Double>> rounds = roundsByCase.computeIfAbsent(name, _ -> new ArrayList<>());
         rounds.add(Map.copyOf(row));
         StringBuilder line = new StringBuilder(name + " round=" + rounds.size());
         new TreeMap<>(row).forEach((column, value) -> line.append(" " + column + "=" + format(value)));

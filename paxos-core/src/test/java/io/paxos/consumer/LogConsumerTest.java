@@ -373,11 +373,13 @@ class LogConsumerTest {
                     LogConsumer second = LogConsumer.ofLog("audit", follower, pages)) {
                 write(leader, 1, 30);
                 cluster.isolate(follower);
-                eventually("the second consumer reports the lost leader", () -> second.status()
-                        .get(0)
-                        .failure()
-                        .filter(NoLeaderException.class::isInstance)
-                        .isPresent());
+                eventually(
+                        "the second consumer reports the lost leader",
+                        () -> second.status()
+                                .get(0)
+                                .failure()
+                                .filter(NoLeaderException.class::isInstance)
+                                .isPresent());
                 write(cluster.leader(), 31, 40);
                 first.caughtUp().join();
                 cluster.heal();

@@ -93,8 +93,9 @@ class ManyGroupsConsumerTest {
         try (LogConsumer consumer = LogConsumer.ofGroups("audit", groups, pages)) {
             eventually("each group waits", () -> groups.waitingReads.get() == 200);
             groups.logs.values().forEach(log -> log.append("a"));
-            eventually("each page has arrived", () -> consumer.status().stream()
-                    .allMatch(status -> status.lagSlots() == 1));
+            eventually(
+                    "each page has arrived",
+                    () -> consumer.status().stream().allMatch(status -> status.lagSlots() == 1));
             consumer.reached(1, Position.FIRST).join(); // The loop has handled the last page.
 
             // A dropped page is read again, so only the pages in memory get past the silence.

@@ -135,7 +135,7 @@ class PaxosTracingTest {
             ReplicatedLog log = PaxosTracing.traceLog(cluster.leader(), telemetry);
             Span request = telemetry.getTracer("test").spanBuilder("request").startSpan();
             CompletableFuture<byte[]> chain;
-            try (Scope unused = request.makeCurrent()) {
+            try (var _ = request.makeCurrent()) {
                 chain = log.submit(DEPOSIT).thenCompose(first -> log.submit(DEPOSIT));
             }
             chain.join();
@@ -155,7 +155,7 @@ class PaxosTracingTest {
         try (var cluster = TestHostCluster.of(1, 2, group -> new Accounts())) {
             ReplicatedGroups groups = PaxosTracing.traceGroups(cluster.host(1), telemetry);
             Span request = telemetry.getTracer("test").spanBuilder("request").startSpan();
-            try (Scope unused = request.makeCurrent()) {
+            try (var _ = request.makeCurrent()) {
                 groups.forKey("ann").submit(DEPOSIT).join();
                 groups.log(cluster.host(1).groupOf("ann")).submitAndWait(DEPOSIT, TIMEOUT);
                 List<String> submitted = spansOf(groups.forKey("ann"));

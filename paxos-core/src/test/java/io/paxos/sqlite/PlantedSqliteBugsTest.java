@@ -41,6 +41,7 @@ class PlantedSqliteBugsTest {
             test.open();
         }
 
+        @SuppressWarnings("JUnitMethodInvoked") // These tests must fail with the planted bug.
         void runWithAFullDisk() throws Exception {
             try {
                 test.caughtErrorOfTheStorageFailsEveryLaterStatementAndTheCommit();
@@ -49,6 +50,7 @@ class PlantedSqliteBugsTest {
             }
         }
 
+        @SuppressWarnings("JUnitMethodInvoked") // These tests must fail with the planted bug.
         void runWithAnotherWriter() throws Exception {
             try {
                 test.anotherConnectionCanReadButNotWriteBetweenBatches();

@@ -15,7 +15,7 @@ class FailedTablesTest {
         Set<Thread> earlier = Thread.getAllStackTraces().keySet();
         try (var cluster = TestCluster.of(1, TableMachine::new)) {
             PaxosNode node = cluster.leader();
-            var unused = cluster.machine(node).tables().update(rows -> true);
+            var _ = cluster.machine(node).tables().update(rows -> true);
             Thread timer = Thread.getAllStackTraces().keySet().stream()
                     .filter(thread -> thread.getName().endsWith("-tables-timer") && !earlier.contains(thread))
                     .findAny()

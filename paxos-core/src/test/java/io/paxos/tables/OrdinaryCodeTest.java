@@ -166,8 +166,9 @@ class OrdinaryCodeTest {
         Table<String, Runnable> tasks = tableOf(Runnable.class);
 
         assertThrows(IllegalArgumentException.class, () -> on(1).update(rows -> rows.put(tasks, "a", () -> {})));
-        assertThrows(IllegalArgumentException.class, () -> on(1).update(
-                        rows -> rows.put(tableOf(List.class), "a", List.of(new Old(true)))));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> on(1).update(rows -> rows.put(tableOf(List.class), "a", List.of(new Old(true)))));
     }
 
     @Test

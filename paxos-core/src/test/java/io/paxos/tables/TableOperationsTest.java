@@ -128,9 +128,10 @@ class TableOperationsTest {
             cluster.heal();
 
             cluster.await("the new view", () -> seen.get() == 3);
-            assertEquals(3, on(cluster, cluster.add()).<Integer>read(rows -> rows.scan(BLOBS)
-                    .keys()
-                    .size()));
+            assertEquals(
+                    3,
+                    on(cluster, cluster.add())
+                            .<Integer>read(rows -> rows.scan(BLOBS).keys().size()));
             cluster.awaitEqualState();
         }
     }

@@ -150,8 +150,9 @@ class TablesTest {
         assertEquals(
                 List.of(1L, 2L),
                 on(2).read(rows -> rows.scan(orders).prefix("ann").values()));
-        assertThrows(IllegalArgumentException.class, () -> on(2).read(
-                        rows -> rows.scan(orders).prefix(7)));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> on(2).read(rows -> rows.scan(orders).prefix(7)));
     }
 
     @Test
@@ -163,8 +164,9 @@ class TablesTest {
 
         assertEquals(TableException.Reason.INCOMPATIBLE, refused.reason());
         assertTrue(refused.getMessage().contains("the cluster has " + name + " with the key text"));
-        assertThrows(TableException.class, () -> on(3).read(
-                        rows -> rows.scan(changed).keys()));
+        assertThrows(
+                TableException.class,
+                () -> on(3).read(rows -> rows.scan(changed).keys()));
     }
 
     @Test
@@ -182,9 +184,11 @@ class TablesTest {
 
     @Test
     void aRequestStoresANullResultButNoException() {
-        assertThrows(ArithmeticException.class, () -> on(1).updateOnce(name, "", Account.class, rows -> {
-            throw new ArithmeticException();
-        }));
+        assertThrows(
+                ArithmeticException.class,
+                () -> on(1).updateOnce(name, "", Account.class, rows -> {
+                    throw new ArithmeticException();
+                }));
 
         assertNull(on(2).updateOnce(name, "", Account.class, rows -> null));
         assertNull(on(3).updateOnce(name, "", Account.class, rows -> new Account(1)));
@@ -311,11 +315,13 @@ class TablesTest {
 
     @Test
     void aTableThatAFailedUpdateHasCreatedDoesNotExist() {
-        assertThrows(ArithmeticException.class, () -> on(1).update(rows -> {
-            increment(rows, "a");
-            increment(rows, "a");
-            throw new ArithmeticException();
-        }));
+        assertThrows(
+                ArithmeticException.class,
+                () -> on(1).update(rows -> {
+                    increment(rows, "a");
+                    increment(rows, "a");
+                    throw new ArithmeticException();
+                }));
         on(2).update(rows -> rows.put(Table.of(name, Long.class, Codec.LONG), 1L, 1L));
 
         assertThrows(TableException.class, () -> on(1).update(rows -> increment(rows, "a")));
@@ -392,8 +398,9 @@ class TablesTest {
             return increment(rows, "a");
         };
 
-        var late = assertThrows(TableException.class, () -> on(1).withTimeout(Duration.ofMillis(50))
-                .update(hanging));
+        var late = assertThrows(
+                TableException.class,
+                () -> on(1).withTimeout(Duration.ofMillis(50)).update(hanging));
         Thread.currentThread().interrupt();
         var interrupted = assertThrows(TableException.class, () -> on(1).update(hanging));
         assertTrue(Thread.interrupted());
@@ -406,8 +413,9 @@ class TablesTest {
 
     @Test
     void aCommandOfTheApplicationIsRefused() {
-        var refused = assertThrows(InvalidCommandException.class, () -> cluster.node(1)
-                .submitAndWait(new byte[50], Duration.ofMinutes(1)));
+        var refused = assertThrows(
+                InvalidCommandException.class,
+                () -> cluster.node(1).submitAndWait(new byte[50], Duration.ofMinutes(1)));
 
         assertTrue(refused.getMessage().contains("only the commands that the class Tables sends"));
     }

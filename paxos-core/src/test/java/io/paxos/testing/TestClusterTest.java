@@ -99,7 +99,7 @@ class TestClusterTest {
     @Test
     void aFailedNodeIsNoEqualState() throws InterruptedException {
         try (var cluster = TestCluster.of(3, Sums::machine)) {
-            var unused = cluster.node(2).read(ReadLevel.LOCAL, () -> {
+            var _ = cluster.node(2).read(ReadLevel.LOCAL, () -> {
                 throw new AssertionError("stops the node");
             });
             cluster.node(2).awaitEnd();

@@ -119,8 +119,9 @@ class TestHostClusterTest {
     @Test
     void theStartFailsIfTheFactoryFailsForOneGroup() {
         var fromZero = List.of(Sums.machine(), Sums.machine());
-        assertFails("n1 or one of its replicas has failed", () -> TestHostCluster.of(1, 2, fromZero::get)
-                .close());
+        assertFails(
+                "n1 or one of its replicas has failed",
+                () -> TestHostCluster.of(1, 2, fromZero::get).close());
     }
 
     @Test

@@ -599,7 +599,7 @@ public abstract class TransportContract {
 
     private static void awaitAtMost(CountDownLatch latch, long millis) {
         try {
-            boolean unused = latch.await(millis, TimeUnit.MILLISECONDS);
+            var _ = latch.await(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -116,8 +116,9 @@ class ModifiedStateInClustersTest {
         var machines = new AtomicInteger();
         try (var cluster = production(() -> machine(machines.getAndIncrement() == 3 ? LARGE : SMALL))) {
             repeat(cluster.leader(), "copy", 500);
-            assertThrows(CommandTooLargeException.class, () -> CODECS.on(cluster.leader())
-                    .submitAndWait("modify and emit", TIMEOUT));
+            assertThrows(
+                    CommandTooLargeException.class,
+                    () -> CODECS.on(cluster.leader()).submitAndWait("modify and emit", TIMEOUT));
 
             cluster.restart(cluster.node(3));
 

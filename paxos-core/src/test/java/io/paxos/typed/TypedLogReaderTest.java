@@ -79,9 +79,7 @@ class TypedLogReaderTest {
         assertFalse(failure.isTransient());
         assertInstanceOf(
                 UndecodableEntryException.class,
-                reader.read(undecodable, TIMEOUT)
-                        .handle((unused, thrown) -> thrown)
-                        .join());
+                reader.read(undecodable, TIMEOUT).handle((_, thrown) -> thrown).join());
     }
 
     @Test

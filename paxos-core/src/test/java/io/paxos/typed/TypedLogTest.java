@@ -150,8 +150,10 @@ class TypedLogTest {
             assertTrue(cluster.node(3).health().toString().contains("a release that knows the command"));
             cluster.restart(cluster.node(3), next);
             cluster.awaitEqualState();
-            cluster.await("all know the releases", () -> cluster.nodes().stream()
-                    .allMatch(node -> node.status().membership().allRunRelease(2)));
+            cluster.await(
+                    "all know the releases",
+                    () -> cluster.nodes().stream()
+                            .allMatch(node -> node.status().membership().allRunRelease(2)));
         }
     }
 
@@ -197,8 +199,10 @@ class TypedLogTest {
     @Test
     void aMemberThatHasNotReportedRunsNoRelease() {
         try (var cluster = TestCluster.builder(Sums::machine).learners(2).start()) {
-            cluster.await("all know the releases", () -> cluster.nodes().stream()
-                    .allMatch(node -> node.status().membership().allRunRelease(1)));
+            cluster.await(
+                    "all know the releases",
+                    () -> cluster.nodes().stream()
+                            .allMatch(node -> node.status().membership().allRunRelease(1)));
             cluster.stop(cluster.node(5));
 
             PaxosNode node = cluster.restart(cluster.node(1));

@@ -356,7 +356,7 @@ public final class StateMachineCheck<M extends StateMachine> {
         for (int i = 0; i < Math.min(settings.seedCount, UPGRADE_SEEDS_MAX); i++) {
             CheckSubject<M> subject = newSubject(settings.firstSeed + i);
             CheckSubject<?> old = previous.newSubject(subject.seed());
-            previous.run(old, "running the previous code", unused -> {
+            previous.run(old, "running the previous code", _ -> {
                 Recording recording = Recording.of(old, previous.workload);
                 run(subject, "upgrading", script -> new UpgradeCheck(subject, script, recording, old).run(workload));
             });
@@ -391,7 +391,7 @@ public final class StateMachineCheck<M extends StateMachine> {
      */
     public void recordTo(Path file) {
         CheckSubject<M> subject = newSubject();
-        run(subject, "recording", unused -> RecordingFile.write(Recording.of(subject, workload), file));
+        run(subject, "recording", _ -> RecordingFile.write(Recording.of(subject, workload), file));
     }
 
     private CheckSubject<M> newSubject() {
@@ -446,8 +446,10 @@ public final class StateMachineCheck<M extends StateMachine> {
     }
 
     private void checkValidation(CheckSubject<M> subject, boolean requiresValidate) {
-        run(subject, "sending malformed commands", script -> new ValidationCheck(subject, script)
-                .run(requiresValidate));
+        run(
+                subject,
+                "sending malformed commands",
+                script -> new ValidationCheck(subject, script).run(requiresValidate));
     }
 
     private void checkSplits(CheckSubject<M> subject) {

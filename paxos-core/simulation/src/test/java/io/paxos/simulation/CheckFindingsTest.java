@@ -146,10 +146,7 @@ public class CheckFindingsTest {
                         return bytes(System.currentTimeMillis() / 10);
                     }
 
-                    /**
-                     * Lets the clock advance.
-                     * A fast machine could otherwise finish the whole check within one tick.
-                     */
+                    // Lets the clock advance. A fast machine could otherwise finish the whole check within one tick.
                     @Override
                     public void restore(DataInput in) throws IOException {
                         super.restore(in);

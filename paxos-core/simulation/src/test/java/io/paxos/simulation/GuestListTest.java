@@ -48,7 +48,8 @@ class GuestListTest {
     @Test
     void aMapWhoseOrderDependsOnIdentityHashesIsCaught() {
         AssertionError error = assertThrows(
-                AssertionError.class, () -> StateMachineCheck.of(HashedGuestList::new, new GuestListWorkload())
+                AssertionError.class,
+                () -> StateMachineCheck.of(HashedGuestList::new, new GuestListWorkload())
                         .withSeeds(1, 10)
                         .assertGood());
 
@@ -59,7 +60,8 @@ class GuestListTest {
     @Test
     void itsReplicasAreSeenToDifferInAClusterToo(@TempDir Path reports) {
         AssertionError error = assertThrows(
-                AssertionError.class, () -> StateMachineCheck.of(HashedGuestList::new, new GuestListWorkload())
+                AssertionError.class,
+                () -> StateMachineCheck.of(HashedGuestList::new, new GuestListWorkload())
                         .with(OPTIONS)
                         .withSeeds(1, 10)
                         .reportingTo(reports)
@@ -72,7 +74,8 @@ class GuestListTest {
     @Test
     void aRestoreThatAddsToWhatIsThereIsCaught() {
         AssertionError error = assertThrows(
-                AssertionError.class, () -> StateMachineCheck.of(AddingGuestList::new, new GuestListWorkload())
+                AssertionError.class,
+                () -> StateMachineCheck.of(AddingGuestList::new, new GuestListWorkload())
                         .assertRestorable());
 
         assertTrue(error.getMessage().contains("not restorable"), error.getMessage());

@@ -65,7 +65,7 @@ class HostMistakesTest {
 
     private void order(NodeId through, Function<PlacementPlanner, Plan> command) {
         long version = latest().planVersion();
-        var unused = cluster.submit(cluster.host(through), command.apply(new PlacementPlanner(latest())));
+        var _ = cluster.submit(cluster.host(through), command.apply(new PlacementPlanner(latest())));
         runUntil(() -> latest().planVersion() > version);
     }
 

@@ -21,8 +21,8 @@ public final class RecordingTree {
     }
 
     private static <T> T recording(Class<T> type, T target, String ownPath, List<String> calls) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     String path = arguments != null && arguments[0] instanceof String first ? first : ownPath;
                     calls.add(method.getName() + " " + path);
                     try {

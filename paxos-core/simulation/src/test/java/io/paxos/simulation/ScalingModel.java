@@ -157,8 +157,10 @@ public final class ScalingModel {
         @Override
         public TraceEvent.@Nullable Loss deliver(NodeId node, MessageFrame frame, int bytes) {
             hosts.get(frame.sender().node().number() - 1)
-                    .send(bytes, hosts.get(node.number() - 1), () -> cluster.node(node)
-                            .receive(frame, bytes));
+                    .send(
+                            bytes,
+                            hosts.get(node.number() - 1),
+                            () -> cluster.node(node).receive(frame, bytes));
             return null;
         }
 

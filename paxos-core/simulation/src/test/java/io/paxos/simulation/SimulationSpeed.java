@@ -81,7 +81,7 @@ final class SimulationSpeed {
             return simulation.run(seed);
         }
         HostRun<?, ?, ?> run = TestRuns.newHostRun(simulation, seed);
-        var unused = new DormancyScenes(run, seed / 4 % 2 == 0);
+        var _ = new DormancyScenes(run, seed / 4 % 2 == 0);
         return run.execute();
     }
 

@@ -229,8 +229,9 @@ class StateMachineCheckTest {
     @Test
     void restoreThatMergesInsteadOfReplacingIsCaught() {
         assertNotRestorable("restored into an instance with a newer state", Merging::new);
-        AssertionError error =
-                assertThrows(AssertionError.class, () -> StateMachineCheck.of(Merging::new, new CounterWorkload())
+        AssertionError error = assertThrows(
+                AssertionError.class,
+                () -> StateMachineCheck.of(Merging::new, new CounterWorkload())
                         .withSnapshotBytesUnequal()
                         .assertRestorable());
         assertTrue(error.getMessage().contains("the result of command"), error.getMessage());
@@ -285,7 +286,8 @@ class StateMachineCheckTest {
     void resultsThatDependOnTheInstanceAreCaught() {
         AtomicLong shared = new AtomicLong();
         AssertionError error = assertThrows(
-                AssertionError.class, () -> StateMachineCheck.of(() -> new SharedSum(shared), new CounterWorkload())
+                AssertionError.class,
+                () -> StateMachineCheck.of(() -> new SharedSum(shared), new CounterWorkload())
                         .assertDeterministic());
 
         assertTrue(error.getMessage().startsWith("not deterministic: two fresh instances"), error.getMessage());
@@ -302,8 +304,9 @@ class StateMachineCheckTest {
                 .withClock(new VirtualRealTime());
         check.assertDeterministic();
 
-        AssertionError error = assertThrows(AssertionError.class, () -> check.withDigest(SecretlyDifferent::stateBytes)
-                .assertDeterministic());
+        AssertionError error = assertThrows(
+                AssertionError.class,
+                () -> check.withDigest(SecretlyDifferent::stateBytes).assertDeterministic());
         assertTrue(error.getMessage().contains("the same 1 commands, and the digest"), error.getMessage());
     }
 

@@ -204,8 +204,9 @@ final class UpgradeCheckTest {
         StateMachineCheck<?> old = StateMachineCheck.of(workload::newStateMachine, workload);
 
         assertVerdict("good", old, old);
-        AssertionError failure = assertThrows(AssertionError.class, () -> StateMachineCheck.of(withoutQueries, workload)
-                .assertUpgradesFrom(old));
+        AssertionError failure = assertThrows(
+                AssertionError.class,
+                () -> StateMachineCheck.of(withoutQueries, workload).assertUpgradesFrom(old));
         assertTrue(failure.getMessage().contains("the answer of query to"), failure.getMessage());
     }
 

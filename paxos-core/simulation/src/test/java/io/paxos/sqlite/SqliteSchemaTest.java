@@ -124,15 +124,17 @@ class SqliteSchemaTest {
         List<String> columns = List.of("name", "name", "title");
         for (int release = 1; release <= 3; release++) {
             String column = columns.get(release - 1);
-            assertEquals("tea", machine.run(release, running -> running.rows(select, 1)
-                    .get(0)
-                    .text(column)));
+            assertEquals(
+                    "tea",
+                    machine.run(
+                            release, running -> running.rows(select, 1).get(0).text(column)));
             machine.commit(Map.of());
             assertEquals("tea", machine.rows(select, 1).get(0).text(column));
 
             // The last use of each statement before a migration has no row.
-            assertEquals("[]", machine.run(release, running -> running.rows(select, 2)
-                    .toString()));
+            assertEquals(
+                    "[]",
+                    machine.run(release, running -> running.rows(select, 2).toString()));
             assertEquals(List.of(), machine.rows(select, 2));
         }
         assertEquals(7, machine.rows(select, 1).get(0).number("price"));

@@ -204,14 +204,15 @@ final class SimulatedTables {
         }
 
         void report() {
-            if (end() instanceof CallEnd.Returned returned) {
-                run.onEnd(call, TableHistory.End.ANSWERED, (String) returned.value());
-            } else if (end() instanceof CallEnd.Threw threw && threw.thrown() instanceof TableScript.Refusal refusal) {
-                run.onEnd(call, TableHistory.End.ANSWERED, refusal.getMessage());
-            } else if (end() instanceof CallEnd.Threw threw && !(threw.thrown() instanceof CommandTooLargeException)) {
-                throw new AssertionError("a function has met an exception of the library", threw.thrown());
-            } else {
-                run.onFailure(call, end());
+            switch (end()) {
+                case CallEnd.Returned returned -> run.onEnd(call, TableHistory.End.ANSWERED, (String) returned.value());
+                case CallEnd.Threw threw
+                when threw.thrown() instanceof TableScript.Refusal refusal ->
+                    run.onEnd(call, TableHistory.End.ANSWERED, refusal.getMessage());
+                case CallEnd.Threw threw
+                when !(threw.thrown() instanceof CommandTooLargeException) ->
+                    throw new AssertionError("a function has met an exception of the library", threw.thrown());
+                default -> run.onFailure(call, end());
             }
         }
     }

@@ -47,8 +47,10 @@ class DiskTestClusterTest {
             for (long sum = 1; sum <= 60; sum++) {
                 assertEquals(sum, add(cluster.leader(), 1));
             }
-            cluster.await("all logs are trimmed", () -> cluster.nodes().stream()
-                    .allMatch(node -> DetailedStatus.of(node.status()).floor() > 0));
+            cluster.await(
+                    "all logs are trimmed",
+                    () -> cluster.nodes().stream()
+                            .allMatch(node -> DetailedStatus.of(node.status()).floor() > 0));
             // Each flush deletes the counter's file before it writes it again.
             cluster.await("the store has its file", () -> Files.exists(directory.resolve("store/current/counter")));
 

@@ -87,13 +87,15 @@ class TypedTransactionTest {
             assertEquals(new Refused(Reason.CHECK, "no: " + ANN), overdrawn.outcome());
             assertThrows(IllegalStateException.class, overdrawn::resultsOrThrow);
             assertEquals(List.of("5", "4"), sent.resultsOrThrow());
-            hosts.await("one message arrives, and one returns", () -> bank.transaction()
-                    .add(ANN + " 0")
-                    .add(BOB + " 0")
-                    .commit()
-                    .join()
-                    .resultsOrThrow()
-                    .equals(List.of("6", "4")));
+            hosts.await(
+                    "one message arrives, and one returns",
+                    () -> bank.transaction()
+                            .add(ANN + " 0")
+                            .add(BOB + " 0")
+                            .commit()
+                            .join()
+                            .resultsOrThrow()
+                            .equals(List.of("6", "4")));
         }
     }
 
@@ -104,9 +106,12 @@ class TypedTransactionTest {
                 command.startsWith(BOB) && RunningCheck.inputs().isEmpty()
                         ? new Transition<>(balance, "no: not now")
                         : book(balance, command, entry);
-        try (var hosts = TestHostCluster.of(1, 2, group -> ValueMachine.of(CODECS, 0L, Codec.LONG, step)
-                .withTransactions(result -> result.startsWith("no"))
-                .perKey(TypedTransactionTest::accountOf, name -> name))) {
+        try (var hosts = TestHostCluster.of(
+                1,
+                2,
+                group -> ValueMachine.of(CODECS, 0L, Codec.LONG, step)
+                        .withTransactions(result -> result.startsWith("no"))
+                        .perKey(TypedTransactionTest::accountOf, name -> name))) {
             var bank = CODECS.on(hosts.host(1), TypedTransactionTest::accountOf);
 
             var half =

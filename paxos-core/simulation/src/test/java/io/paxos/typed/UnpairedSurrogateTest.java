@@ -169,8 +169,9 @@ class UnpairedSurrogateTest {
         StateMachineCheck.of(UnpairedSurrogateTest::lastName, QUOTED, random -> "!tea")
                 .assertSurvivesMalformedCommands();
 
-        AssertionError found =
-                assertThrows(AssertionError.class, () -> StateMachineCheck.of(Announcer::new, QUOTED, random -> "tea")
+        AssertionError found = assertThrows(
+                AssertionError.class,
+                () -> StateMachineCheck.of(Announcer::new, QUOTED, random -> "tea")
                         .assertSurvivesMalformedCommands());
 
         assertTrue(found.getMessage().contains("an unpaired surrogate in a string"), found::getMessage);

@@ -58,7 +58,7 @@ public final class UserFailures {
 
     /** Like {@link #call}, for code without a result. */
     public static <E extends Exception> void run(String actor, ThrowingRunnable<E> code) throws E {
-        var unused = call(actor, () -> {
+        var _ = call(actor, () -> {
             code.run();
             return true;
         });

@@ -67,7 +67,7 @@ public final class ReleaseConfirmation {
             if (isAsking.compareAndSet(false, true)) {
                 runtime.confirmRelease(release, isTrial, answer -> RetryTimer.POOL.execute(() -> onAnswer(answer)));
             }
-            var unused = RetryTimer.schedule(POLL_MILLIS, RetryTimer.POOL, this::poll);
+            var _ = RetryTimer.schedule(POLL_MILLIS, RetryTimer.POOL, this::poll);
         }
     }
 

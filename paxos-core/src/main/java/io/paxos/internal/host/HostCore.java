@@ -258,8 +258,9 @@ public final class HostCore<N extends HostedNode> {
         }
         files.step(platform, nowMillis);
         storeReleases(nowMillis);
-        holdWarnings.poll(platform.placement()).forEach(warning -> platform.logger()
-                .warn("{}: {}", self, warning));
+        holdWarnings
+                .poll(platform.placement())
+                .forEach(warning -> platform.logger().warn("{}: {}", self, warning));
         HostedNode.Failure ofPlacement = platform.placementNode().failure();
         if (ofPlacement != null) {
             platform.releaseReserve();

@@ -84,6 +84,6 @@ record HostRelayPorts<N extends HostedNode>(
 
     @Override
     public void enableExchange() {
-        var unused = platform.submit(new PlacementCommand.EnableExchange());
+        var _ = platform.submit(new PlacementCommand.EnableExchange());
     }
 }

@@ -43,7 +43,7 @@ final class WakeWaits {
     void add(CompletableFuture<?> start, long nanosMax, Runnable input) {
         Wait wait = begin(input, nanosMax);
         // The start may outlast many waits, so its action must not hold the input, which can contain a large query.
-        var unused = start.thenRun(() -> {
+        var _ = start.thenRun(() -> {
             Runnable open = end(wait);
             if (open != null) {
                 relay.accept(open);

@@ -60,6 +60,7 @@ public final class DirectoryReport {
         return directory;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Its annotation would need another dependency.
     private void line(String format, @Nullable Object... values) {
         lines.accept(String.format(Locale.ROOT, format, values));
     }

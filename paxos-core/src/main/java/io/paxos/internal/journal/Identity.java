@@ -301,12 +301,11 @@ record Identity(
         byte kind = in.get();
         int phase1 = in.getInt();
         int phase2 = in.getInt();
-        QuorumSystem quorums =
-                switch (kind) {
-                    case QUORUM_MAJORITY -> new QuorumSystem.Majority();
-                    case QUORUM_FLEXIBLE -> new QuorumSystem.FlexibleSizes(phase1, phase2);
-                    default -> throw new IllegalArgumentException("quorum kind " + kind);
-                };
+        QuorumSystem quorums = switch (kind) {
+            case QUORUM_MAJORITY -> new QuorumSystem.Majority();
+            case QUORUM_FLEXIBLE -> new QuorumSystem.FlexibleSizes(phase1, phase2);
+            default -> throw new IllegalArgumentException("quorum kind " + kind);
+        };
         int alpha = in.getInt();
         List<MemberId> voters = decodeVoters(in);
         List<NodeId> learners = decodeLearners(in);

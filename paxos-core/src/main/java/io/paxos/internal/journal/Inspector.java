@@ -122,13 +122,11 @@ final class Inspector implements RecoveryObserver {
             identity = directory.identity();
             return directory;
         } catch (JournalException refused) {
-            DirectoryState state =
-                    switch (refused.kind()) {
-                        case NOT_FORMATTED ->
-                            segments.isEmpty() ? DirectoryState.EMPTY : DirectoryState.IDENTITY_MISSING;
-                        case UNSUPPORTED -> DirectoryState.IDENTITY_NEWER;
-                        default -> DirectoryState.IDENTITY_DAMAGED;
-                    };
+            DirectoryState state = switch (refused.kind()) {
+                case NOT_FORMATTED -> segments.isEmpty() ? DirectoryState.EMPTY : DirectoryState.IDENTITY_MISSING;
+                case UNSUPPORTED -> DirectoryState.IDENTITY_NEWER;
+                default -> DirectoryState.IDENTITY_DAMAGED;
+            };
             refusingRow = RecoveryTable.rowFor(
                     new RecoveryCase(state, SegmentState.MISSING, Place.LAST, RecordState.END_OF_FILE, Proof.NONE));
             recordRefusal(refused);

@@ -186,7 +186,7 @@ final class SharingJournal implements Journal {
             leave(); // A new segment has begun.
             joinIfBusy();
         } else if (!isFlagged() && log.capacityOf(share) > 0) {
-            var unused = own.appender().trySetNeedsHostLog(true, joinRecord);
+            var _ = own.appender().trySetNeedsHostLog(true, joinRecord);
         }
     }
 

@@ -45,7 +45,7 @@ public final class SharingJournals {
     /** Like {@link #register(Storage)}, but skips a directory whose identity is unreadable. */
     public void registerIfReadable(Storage storage) {
         try {
-            var unused = register(storage);
+            var _ = register(storage);
         } catch (IOException unreadable) {
             // Such a directory cannot use the log.
         }

@@ -44,7 +44,7 @@ final class Jackson2Readers extends BeanDeserializerModifier {
             @Override
             public void setupModule(SetupContext context) {
                 super.setupModule(context);
-                context.addKeyDeserializers((type, config, unused) -> keyReaderOf(type, scalars, mapper));
+                context.addKeyDeserializers((type, config, _) -> keyReaderOf(type, scalars, mapper));
             }
         };
         for (Scalar scalar : scalars.all()) {

@@ -48,7 +48,7 @@ final class Jackson3Readers extends ValueDeserializerModifier {
             public void setupModule(SetupContext context) {
                 super.setupModule(context);
                 context.addDeserializers(new OptionalReaders());
-                context.addKeyDeserializers((type, config, unused) -> keyReaderOf(type, scalars, mapper));
+                context.addKeyDeserializers((type, config, _) -> keyReaderOf(type, scalars, mapper));
             }
         };
         for (Scalar scalar : scalars.all()) {

@@ -95,7 +95,7 @@ public final class JsonCodec<T> {
         byte[] usual = binding.write(value);
         if (!Arrays.equals(json, usual)) {
             Field root = JsonOutline.of(json)
-                    .filter(unused -> Arrays.equals(json, new String(json, UTF_8).getBytes(UTF_8)))
+                    .filter(_ -> Arrays.equals(json, new String(json, UTF_8).getBytes(UTF_8)))
                     .orElseThrow(() -> new IllegalArgumentException("the text is not JSON in UTF-8"));
             JsonOutline.findRepeated(json).ifPresent(field -> {
                 throw new IllegalArgumentException(FieldPath.subject(field.path()) + " occurs twice");

@@ -117,14 +117,11 @@ record Scalar(
             if (size == Array.getLength(array)) {
                 array = copyOf(array, size, 2 * size + 16);
             }
-            if (array instanceof long[] longs) {
-                longs[size++] = (Long) element;
-            } else if (array instanceof int[] ints) {
-                ints[size++] = (Integer) element;
-            } else if (array instanceof double[] doubles) {
-                doubles[size++] = (Double) element;
-            } else {
-                Array.set(array, size++, element);
+            switch (array) {
+                case long[] longs -> longs[size++] = (Long) element;
+                case int[] ints -> ints[size++] = (Integer) element;
+                case double[] doubles -> doubles[size++] = (Double) element;
+                default -> Array.set(array, size++, element);
             }
         }
         return copyOf(array, size, size);

@@ -205,7 +205,7 @@ final class Scalars {
         }
         String[] halves = text.split("_?#", 2);
         String[] names = (halves[0] + "__").split("_", 3);
-        var locale = new Locale(names[0], names[1], names[2].replaceAll("_+$", ""));
+        var locale = Locale.of(names[0], names[1], names[2].replaceAll("_+$", ""));
         if (halves.length == 2 && !locale.toString().equals(text)) {
             String rest = halves[1].replace('_', '-');
             int scriptChars = rest.matches("[A-Z][a-z]{3}(-.*)?") ? 4 : 0;

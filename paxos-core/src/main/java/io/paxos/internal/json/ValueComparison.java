@@ -225,16 +225,14 @@ final class ValueComparison {
 
     private static @Nullable Comparator<?> comparatorOf(Object container) {
         Comparator<?> comparator;
-        if (container instanceof SortedSet<?> set) {
-            comparator = set.comparator();
-        } else if (container instanceof SortedMap<?, ?> map) {
-            comparator = map.comparator();
-        } else if (container instanceof PriorityQueue<?> queue) {
-            comparator = queue.comparator();
-        } else if (container instanceof PriorityBlockingQueue<?> queue) {
-            comparator = queue.comparator();
-        } else {
-            return null;
+        switch (container) {
+            case SortedSet<?> set -> comparator = set.comparator();
+            case SortedMap<?, ?> map -> comparator = map.comparator();
+            case PriorityQueue<?> queue -> comparator = queue.comparator();
+            case PriorityBlockingQueue<?> queue -> comparator = queue.comparator();
+            default -> {
+                return null;
+            }
         }
         return comparator == null ? Comparator.naturalOrder() : comparator;
     }

@@ -5,6 +5,7 @@ import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -154,6 +155,6 @@ final class ValueOrder {
         if (parts.isEmpty() && !shape.isComplete()) {
             parts.add(value.toString());
         }
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 }

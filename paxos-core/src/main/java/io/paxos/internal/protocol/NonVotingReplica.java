@@ -197,30 +197,32 @@ final class NonVotingReplica {
      * yet.
      */
     private void onMemberMessage(MemberId from, Message message, EffectsBuilder out) {
-        if (message instanceof CatchUpRequest request && (isLearner() || memberships.allowsChanges())) {
-            catchUp.onRequest(from, request, out);
-        } else if (message instanceof CatchUpPage page) {
-            catchUp.onPeerPrefix(from, page.knownChosen());
-            catchUp.onPage(from, page, out);
-            repair.onPage(from, page, out);
-        } else if (message instanceof ChosenNotice notice) {
-            onPeerPrefix(from, notice.knownChosen());
-        } else if (message instanceof ChosenValues values && isLearner()) {
-            onValues(from, values, out);
-        } else if (message instanceof Heartbeat heartbeat) {
-            if (isLearner() && heartbeat.ballot().owner().equals(from)) {
-                followed.onHeartbeat(heartbeat.ballot(), heartbeat.hasQuorum(), out.nowMillis());
+        switch (message) {
+            case CatchUpRequest request
+            when (isLearner() || memberships.allowsChanges()) -> catchUp.onRequest(from, request, out);
+            case CatchUpPage page -> {
+                catchUp.onPeerPrefix(from, page.knownChosen());
+                catchUp.onPage(from, page, out);
+                repair.onPage(from, page, out);
             }
-            shared.exchangePrefixes(from, heartbeat.knownChosen(), out);
-            catchUp.requestSoon(heartbeat.knownChosen());
-        } else if (message instanceof ReadPointAnswer answer && answer.origin().equals(self.node())) {
-            out.notice(new Notice.ReadPointReady(answer.nonce(), answer.point(), 0));
-        } else if (message instanceof ForwardRefused refused && refused.origin().equals(self)) {
-            out.notice(new Notice.CommandsRefused(SessionId.ofNode(self), refused.firstSequence(), refused.reason()));
-        } else if (message instanceof ClientRefused refused) {
-            CommandForwarder.onRefused(refused, out);
-        } else {
-            onMembershipMessage(from, message, out);
+            case ChosenNotice notice -> onPeerPrefix(from, notice.knownChosen());
+            case ChosenValues values when isLearner() -> onValues(from, values, out);
+            case Heartbeat heartbeat -> {
+                if (isLearner() && heartbeat.ballot().owner().equals(from)) {
+                    followed.onHeartbeat(heartbeat.ballot(), heartbeat.hasQuorum(), out.nowMillis());
+                }
+                shared.exchangePrefixes(from, heartbeat.knownChosen(), out);
+                catchUp.requestSoon(heartbeat.knownChosen());
+            }
+            case ReadPointAnswer answer
+            when answer.origin().equals(self.node()) ->
+                out.notice(new Notice.ReadPointReady(answer.nonce(), answer.point(), 0));
+            case ForwardRefused refused
+            when refused.origin().equals(self) ->
+                out.notice(
+                        new Notice.CommandsRefused(SessionId.ofNode(self), refused.firstSequence(), refused.reason()));
+            case ClientRefused refused -> CommandForwarder.onRefused(refused, out);
+            default -> onMembershipMessage(from, message, out);
         }
     }
 

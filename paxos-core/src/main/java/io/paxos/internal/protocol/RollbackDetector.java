@@ -99,18 +99,14 @@ final class RollbackDetector {
     }
 
     private static @Nullable Ballot promiseIn(Message message) {
-        if (message instanceof Accepted accepted) {
-            return accepted.promised();
-        } else if (message instanceof HeartbeatAck ack) {
-            return ack.promised();
-        } else if (message instanceof Promise page) {
-            return page.ballot();
-        } else if (message instanceof Rejected rejected) {
-            return rejected.promised();
-        } else if (message instanceof DurableProgress progress) {
-            return progress.promised();
-        }
-        return message instanceof CanvassReply reply ? reply.promised() : null;
+        return switch (message) {
+            case Accepted accepted -> accepted.promised();
+            case HeartbeatAck ack -> ack.promised();
+            case Promise page -> page.ballot();
+            case Rejected rejected -> rejected.promised();
+            case DurableProgress progress -> progress.promised();
+            default -> message instanceof CanvassReply reply ? reply.promised() : null;
+        };
     }
 
     private static boolean omitsVote(Promise page, Seen seen) {

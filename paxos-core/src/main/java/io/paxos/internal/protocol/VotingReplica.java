@@ -198,33 +198,32 @@ final class VotingReplica {
      * affect quorums, election timers or the {@link RollbackDetector}. Returns false for any other message.
      */
     private boolean onMessageOfAnyNode(MemberId from, Message message, EffectsBuilder out) {
-        if (message instanceof Forward forward) {
-            forwarder.onForward(from, forward, out);
-        } else if (message instanceof ReadPointRequest request) {
-            readRounds.onRequest(from, request, out);
-        } else if (message instanceof ReaderReport report) {
-            shared.readers.onReport(from.node(), report, out);
-        } else if (message instanceof FollowRequest request) {
-            out.sendNow(from.node(), shared.answerTo(from, request, founding, forwarder.leader(out)));
-        } else if (message instanceof CatchUpRequest request) {
-            catchUp.onRequest(from, request, out);
-        } else if (message instanceof CatchUpPage page) {
-            onPage(from, page, out);
-        } else if (message instanceof Learned learned) {
-            replication.onProgress(from.node(), learned.knownChosen(), out.nowMillis());
-            catchUp.onPeerPrefix(from, learned.knownChosen());
-        } else if (message instanceof ProgressRequest request) {
-            shared.onProgressRequest(from, request, out);
-        } else if (message instanceof DurableProgress progress) {
-            catchUp.onPeerPrefix(from, progress.knownChosen());
-            reconfiguration.onProgress(from, progress, out);
-        } else if (message instanceof ChangeRequest request) {
-            reconfiguration.onRequest(from.node(), request, out);
-        } else if (message instanceof ChangeAnswer answer) {
-            reconfiguration.onAnswer(answer, out);
-        } else {
-            // These messages are meant for a node without a vote. They can arrive just after this node became a voter.
-            return message instanceof FollowAnswer || message instanceof Admission || message instanceof ChosenValues;
+        switch (message) {
+            case Forward forward -> forwarder.onForward(from, forward, out);
+            case ReadPointRequest request -> readRounds.onRequest(from, request, out);
+            case ReaderReport report -> shared.readers.onReport(from.node(), report, out);
+            case FollowRequest request ->
+                out.sendNow(from.node(), shared.answerTo(from, request, founding, forwarder.leader(out)));
+            case CatchUpRequest request -> catchUp.onRequest(from, request, out);
+            case CatchUpPage page -> onPage(from, page, out);
+            case Learned learned -> {
+                replication.onProgress(from.node(), learned.knownChosen(), out.nowMillis());
+                catchUp.onPeerPrefix(from, learned.knownChosen());
+            }
+            case ProgressRequest request -> shared.onProgressRequest(from, request, out);
+            case DurableProgress progress -> {
+                catchUp.onPeerPrefix(from, progress.knownChosen());
+                reconfiguration.onProgress(from, progress, out);
+            }
+            case ChangeRequest request -> reconfiguration.onRequest(from.node(), request, out);
+            case ChangeAnswer answer -> reconfiguration.onAnswer(answer, out);
+            default -> {
+                // These messages are meant for a node without a vote. They can arrive just after this node became a
+                // voter.
+                return message instanceof FollowAnswer
+                        || message instanceof Admission
+                        || message instanceof ChosenValues;
+            }
         }
         return true;
     }
@@ -318,16 +317,14 @@ final class VotingReplica {
 
     /** Handles a message about reads or leases. Returns false for any other message. */
     private boolean onReadMessage(MemberId from, Message message, EffectsBuilder out) {
-        if (message instanceof ReadRound round) {
-            readRounds.onRound(from, round, out);
-        } else if (message instanceof ReadRoundAnswer answer) {
-            readRounds.onAnswer(from, answer, out);
-        } else if (message instanceof ReadPointAnswer answer) {
-            readRounds.onPoint(from, answer, out);
-        } else if (message instanceof LeaseSurrender surrender) {
-            grants.onSurrender(surrender.ballot());
-        } else {
-            return false;
+        switch (message) {
+            case ReadRound round -> readRounds.onRound(from, round, out);
+            case ReadRoundAnswer answer -> readRounds.onAnswer(from, answer, out);
+            case ReadPointAnswer answer -> readRounds.onPoint(from, answer, out);
+            case LeaseSurrender surrender -> grants.onSurrender(surrender.ballot());
+            default -> {
+                return false;
+            }
         }
         return true;
     }

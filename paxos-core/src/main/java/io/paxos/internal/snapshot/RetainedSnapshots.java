@@ -3,6 +3,7 @@ package io.paxos.internal.snapshot;
 
 import io.paxos.internal.model.SnapshotId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.SortedMap;
@@ -116,7 +117,7 @@ final class RetainedSnapshots {
             remove(each.slot());
             holdCountsBySlot.remove(each.slot());
         }
-        return older;
+        return Collections.unmodifiableList(older);
     }
 
     /** Removes and returns the snapshots up to the slot that are older than every held one. */

@@ -132,7 +132,7 @@ final class PooledFile implements StorageFile {
 
     @Override
     public void force() throws IOException {
-        var unused = call(open -> {
+        var _ = call(open -> {
             if (failure != null) {
                 throw new IOException("closing an unused file has failed: " + name + ": " + failure, failure);
             }

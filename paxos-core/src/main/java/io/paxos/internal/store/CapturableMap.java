@@ -367,6 +367,7 @@ public final class CapturableMap {
     }
 
     /** A parent holds the same array as its child, so identity shows whether the first key has changed. */
+    @SuppressWarnings("ReferenceEquality")
     private static void updateKey(MapNode parent, int index) {
         byte[] first = parent.child(index).key(0);
         if (parent.key(index) != first) {

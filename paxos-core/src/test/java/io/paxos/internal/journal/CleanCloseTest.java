@@ -132,7 +132,7 @@ class CleanCloseTest implements HostLog.Platform {
                 try {
                     closeCleanly(journal);
                     journal = start();
-                    var unused = vote(journal);
+                    var _ = vote(journal);
                 } catch (IOException failed) {
                     // The process ends here.
                 }

@@ -43,12 +43,11 @@ final class DirectFileTest {
     private static final int O_WRONLY = 1;
     private static final int O_RDWR = 2;
     private static final int O_DSYNC = 0x1000;
-    private static final int O_DIRECT =
-            switch (System.getProperty("os.arch")) {
-                case "aarch64", "arm" -> 0x10000;
-                case "ppc64le" -> 0x20000;
-                default -> 0x4000;
-            };
+    private static final int O_DIRECT = switch (System.getProperty("os.arch")) {
+        case "aarch64", "arm" -> 0x10000;
+        case "ppc64le" -> 0x20000;
+        default -> 0x4000;
+    };
 
     private static final Path IN_MEMORY = Path.of("/dev/shm");
 

@@ -82,9 +82,9 @@ final class DirectoryLockTest {
             try (URLClassLoader loader = new SecondDeployment("no.such.package")) {
                 Class<?> type = loader.loadClass(FileStorage.class.getName());
                 Object storage = type.getConstructor(Path.class).newInstance(directory);
-                Exception refused =
-                        assertThrows(InvocationTargetException.class, () -> type.getMethod("lock", String.class)
-                                .invoke(storage, "lock"));
+                Exception refused = assertThrows(
+                        InvocationTargetException.class,
+                        () -> type.getMethod("lock", String.class).invoke(storage, "lock"));
                 assertEquals(
                         "this process has it open already", refused.getCause().getMessage());
                 assertEquals(true, type.getMethod("isLocked", String.class).invoke(storage, "lock"));

@@ -58,6 +58,7 @@ final class JournalBenchmark {
         benchmark.recovery(mebibytes << 20);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Its annotation would need another dependency.
     private void print(String format, Object... arguments) {
         out.println(String.format(Locale.ROOT, format, arguments));
     }

@@ -213,10 +213,13 @@ final class DrawnTypes {
             components.add(annotation + " " + field.name + " " + oneOf("z", "isA", "aB", "URL") + index);
         }
         String name = declare(String.join(", ", components), parents);
-        return type(name, () -> fields.stream()
-                .map(field ->
-                        !field.name.startsWith("Optional") && random.nextInt(8) == 0 ? "null" : field.values.get())
-                .collect(Collectors.joining(", ", "new " + name + "(", ")")));
+        return type(
+                name,
+                () -> fields.stream()
+                        .map(field -> !field.name.startsWith("Optional") && random.nextInt(8) == 0
+                                ? "null"
+                                : field.values.get())
+                        .collect(Collectors.joining(", ", "new " + name + "(", ")")));
     }
 
     /** Returns a record whose only component has the given type. */

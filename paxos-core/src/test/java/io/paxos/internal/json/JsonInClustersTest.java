@@ -97,15 +97,22 @@ final class JsonInClustersTest {
     @Test
     void aRefusedCommandQueryOrResultHasNoEffect() throws InterruptedException {
         var codecs = Codecs.of(Codec.json(Loose.class), Codec.json(Loose.class));
-        try (var cluster = TestCluster.of(3, () -> ValueMachine.of(
-                        codecs, 0L, Codec.LONG, (count, command) -> new Transition<>(count + 1, new Loose(count)))
-                .withQueries((count, query) -> new Loose(count.intValue())))) {
+        try (var cluster = TestCluster.of(
+                3,
+                () -> ValueMachine.of(
+                                codecs,
+                                0L,
+                                Codec.LONG,
+                                (count, command) -> new Transition<>(count + 1, new Loose(count)))
+                        .withQueries((count, query) -> new Loose(count.intValue())))) {
             var log = codecs.on(cluster.leader());
 
-            assertNamesAmount(IllegalArgumentException.class, () -> log.submit(new Loose(5L))
-                    .join());
-            assertNamesAmount(IllegalArgumentException.class, () -> log.query(ReadLevel.LOCAL, new Loose(5L))
-                    .join());
+            assertNamesAmount(
+                    IllegalArgumentException.class,
+                    () -> log.submit(new Loose(5L)).join());
+            assertNamesAmount(
+                    IllegalArgumentException.class,
+                    () -> log.query(ReadLevel.LOCAL, new Loose(5L)).join());
             assertNamesAmount(InvalidCommandException.class, () -> log.submitAndWait(new Loose(5), TIMEOUT));
             assertEquals(
                     new Loose(0),

@@ -161,16 +161,15 @@ class FrameFormatTest {
     @Test
     void eachMessageNeedsTheVersionThatIntroducedIt() {
         for (Message message : SampleFrames.messages()) {
-            int expected =
-                    switch (MessageKind.of(message)) {
-                        case RECEIVING, ADDRESSES, MEMBER_STATE, SNAPSHOT_ORDER, SNAPSHOT_PENDING -> 4;
-                        case ADMISSION, PROGRESS_REQUEST, DURABLE_PROGRESS, CHANGE_REQUEST, CHANGE_ANSWER -> 3;
-                        case BEAT, RELAYED, CLOCK_READING, READER_REPORT, READER_GRANT, WITNESS_STATE -> 5;
-                        case STORED_SKIPS, LIMITED_STATE -> 6;
-                        case SETTINGS, PREFIX_AGE, FAILED_AT, COMPARISON_ORDER, COMPARISON_ANSWER, DECLARATION -> 7;
-                        case STATE_HASHES -> 2;
-                        default -> 1;
-                    };
+            int expected = switch (MessageKind.of(message)) {
+                case RECEIVING, ADDRESSES, MEMBER_STATE, SNAPSHOT_ORDER, SNAPSHOT_PENDING -> 4;
+                case ADMISSION, PROGRESS_REQUEST, DURABLE_PROGRESS, CHANGE_REQUEST, CHANGE_ANSWER -> 3;
+                case BEAT, RELAYED, CLOCK_READING, READER_REPORT, READER_GRANT, WITNESS_STATE -> 5;
+                case STORED_SKIPS, LIMITED_STATE -> 6;
+                case SETTINGS, PREFIX_AGE, FAILED_AT, COMPARISON_ORDER, COMPARISON_ANSWER, DECLARATION -> 7;
+                case STATE_HASHES -> 2;
+                default -> 1;
+            };
             ByteBuffer bytes = ByteBuffer.wrap(SampleFrames.encoded(message));
             assertEquals(expected, FrameFormat.versionOf(message), message::toString);
             assertEquals(expected, bytes.getShort(4), message::toString);

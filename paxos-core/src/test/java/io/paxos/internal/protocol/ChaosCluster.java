@@ -69,7 +69,7 @@ final class ChaosCluster {
         }
     }
 
-    private record Waiting(long writeSequence, List<Envelope> messages) {}
+    record Waiting(long writeSequence, List<Envelope> messages) {}
 
     /** A member with its replica, its disk, and the values that it delivered. */
     final class Node {

@@ -193,30 +193,29 @@ public final class Given {
         }
 
         private void after(DurableRecord write) {
-            if (write instanceof DurableRecord.Promised promise) {
-                promised(promise.ballot(), promise.attempt());
-            } else if (write instanceof DurableRecord.Accepted vote) {
-                Ballot at = vote.proposal().ballot();
-                if (at.isAbove(promised)) {
-                    promised(at, 0);
+            switch (write) {
+                case DurableRecord.Promised promise -> promised(promise.ballot(), promise.attempt());
+                case DurableRecord.Accepted vote -> {
+                    Ballot at = vote.proposal().ballot();
+                    if (at.isAbove(promised)) {
+                        promised(at, 0);
+                    }
+                    votes(vote.proposal());
                 }
-                votes(vote.proposal());
-            } else if (write instanceof DurableRecord.Chosen value) {
-                chosen(value.proposal());
-            } else if (write instanceof DurableRecord.KnownChosen mark) {
-                Proposal last = chosen.getOrDefault(mark.slot(), votes.get(mark.slot()));
-                known(mark.slot(), last == null ? timeMillis : Batch.agreedTimeMillisOf(last.value()));
-                votes.headMap(mark.slot(), true).clear();
-                chosen.headMap(mark.slot(), true).clear();
-            } else if (write instanceof DurableRecord.FoundingAdopted adopted) {
-                founding = adopted.founding();
-            } else if (write instanceof DurableRecord.FoundingActivated) {
-                activated = true;
-            } else if (write instanceof DurableRecord.MembershipUpdated updated) {
-                history = updated.history();
-                voteless &= !history.hasVoter(self);
-            } else {
-                throw new IllegalArgumentException("the core does not write " + write);
+                case DurableRecord.Chosen value -> chosen(value.proposal());
+                case DurableRecord.KnownChosen mark -> {
+                    Proposal last = chosen.getOrDefault(mark.slot(), votes.get(mark.slot()));
+                    known(mark.slot(), last == null ? timeMillis : Batch.agreedTimeMillisOf(last.value()));
+                    votes.headMap(mark.slot(), true).clear();
+                    chosen.headMap(mark.slot(), true).clear();
+                }
+                case DurableRecord.FoundingAdopted adopted -> founding = adopted.founding();
+                case DurableRecord.FoundingActivated _ -> activated = true;
+                case DurableRecord.MembershipUpdated updated -> {
+                    history = updated.history();
+                    voteless &= !history.hasVoter(self);
+                }
+                default -> throw new IllegalArgumentException("the core does not write " + write);
             }
         }
 

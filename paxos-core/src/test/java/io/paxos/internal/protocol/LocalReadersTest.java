@@ -161,7 +161,7 @@ class LocalReadersTest {
     @Test
     void aReaderThatLagsGetsNoLease() {
         cluster.stop(C);
-        var unused = writeMillis();
+        var _ = writeMillis();
         cluster.lose(packet -> packet.message() instanceof Message.CatchUpPage);
         cluster.start(C);
         await(cluster.after(10 * LEASE_MILLIS));

@@ -68,7 +68,7 @@ public final class AdminOptions {
             throw new BadFlagException("--admin-secret-file needs --admin-port");
         }
         AdminServerBuilder admin = builder;
-        var unused = readFlags("--admin-secret-file: ", () -> admin.secret(SecretOption.read(file)));
+        var _ = readFlags("--admin-secret-file: ", () -> admin.secret(SecretOption.read(file)));
     }
 
     /** Returns whether the server has an admin port. */

@@ -80,7 +80,7 @@ final class LayoutOptions {
 
     /** Returns where to split a group. With a fixed boundary, a repeated request cannot split it a second time. */
     String boundaryOf(String group) throws IOException {
-        var unused = readFlags(() -> LayoutRequest.parseGroup(List.of("split", group.strip())));
+        var _ = readFlags(() -> LayoutRequest.parseGroup(List.of("split", group.strip())));
         MemberListing listing = ports().list();
         checkIo(listing.isConfirmed(), "not sent: group 0, which stores the placement, has no quorum");
         long number = Long.parseLong(group.strip());
@@ -106,7 +106,7 @@ final class LayoutOptions {
         }
         // A restore often follows the first start of its host, which has no listing yet.
         if (request.isRepeatable() || !ports.ask(ports.current(), null).is(Code.TRYAGAIN, Code.LOADING)) {
-            var unused = ports.list(); // fails at once if no host answers, and selects one that has a quorum
+            var _ = ports.list(); // fails at once if no host answers, and selects one that has a quorum
         }
         ChangeKind kind = request.isRepeatable() ? ChangeKind.GOAL : ChangeKind.RESTORE;
         ChangeClient client = new ChangeClient(ports, String.join(" ", words), kind);

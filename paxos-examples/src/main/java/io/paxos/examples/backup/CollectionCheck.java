@@ -38,7 +38,7 @@ record CollectionCheck(Path directory, BackupConsole console) {
                         + writtenAt(newest) + ".");
                 intact.add(newest);
             } catch (IOException failed) {
-                var unused = ofGroup.fail(failed);
+                var _ = ofGroup.fail(failed);
                 unusable.add(group);
             }
         }

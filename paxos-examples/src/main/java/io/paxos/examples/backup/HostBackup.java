@@ -38,7 +38,7 @@ record HostBackup(HostFiles host, @Nullable GroupSnapshots server, boolean allow
         if (failure instanceof GroupSnapshots.SilentServerException) {
             throw failure;
         }
-        var unused = console.about("group " + group).fail(failure);
+        var _ = console.about("group " + group).fail(failure);
     }
 
     @Override

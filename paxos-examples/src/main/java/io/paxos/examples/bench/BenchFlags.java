@@ -190,13 +190,12 @@ final class BenchFlags {
     }
 
     private List<Boolean> memberTls() {
-        List<Boolean> tlsPerCluster =
-                switch (memberTls) {
-                    case "off" -> List.of(false);
-                    case "on" -> List.of(true);
-                    case "both" -> List.of(false, true);
-                    default -> throw new BadFlagException("--member-tls: '" + memberTls + "' is none of off, on, both");
-                };
+        List<Boolean> tlsPerCluster = switch (memberTls) {
+            case "off" -> List.of(false);
+            case "on" -> List.of(true);
+            case "both" -> List.of(false, true);
+            default -> throw new BadFlagException("--member-tls: '" + memberTls + "' is none of off, on, both");
+        };
         checkFlag(nodes > 1 || !tlsPerCluster.contains(true), "--member-tls needs at least two nodes");
         return tlsPerCluster;
     }

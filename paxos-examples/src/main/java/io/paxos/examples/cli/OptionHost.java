@@ -24,7 +24,7 @@ public final class OptionHost {
     /** Precedes a refusal, because a name that cannot be resolved yet may still mean loopback. */
     public static void requireKnown(String option, String host) throws IOException {
         try {
-            var unused = InetAddress.getAllByName(host);
+            var _ = InetAddress.getAllByName(host);
         } catch (UnknownHostException unknown) {
             throw new IOException(option + ": the host " + host + " is unknown", unknown);
         }

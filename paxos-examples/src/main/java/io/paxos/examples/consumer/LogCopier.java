@@ -84,7 +84,7 @@ public record LogCopier(LogReader reader, String name, CopyFile file, boolean aw
         FilePages pages = new FilePages();
         try (LogConsumer consumer = LogConsumer.ofLog(name, reader, pages)) {
             var outcome = CompletableFuture.anyOf(pages.failure, consumer.ended(), consumer.reached(0, end));
-            var unused = pages.failure.whenComplete((never, thrown) -> consumer.close()); // before it retries
+            var _ = pages.failure.whenComplete((never, thrown) -> consumer.close()); // before it retries
             Futures.awaitIo(outcome);
         }
     }

@@ -56,7 +56,7 @@ final class LogCopyCommand extends Subcommand implements Callable<Integer> {
     }
 
     private int copy(LogFamily logs) throws IOException, InterruptedException {
-        var unused = new HoldName(hold); // An invalid name must not create the file.
+        var _ = new HoldName(hold); // An invalid name must not create the file.
         try (CopyFile file = CopyFile.open(path, EntryText::of);
                 ParallelTasks copies = new ParallelTasks("log-copy")) {
             List<Integer> earlier = file.next().isEmpty() ? range.call(logs::children) : List.of();

@@ -76,7 +76,7 @@ final class DemoNode {
                 .redirectInput(ProcessBuilder.Redirect.DISCARD.file()) // the null device
                 .start();
         process = child;
-        var unused = child.onExit().thenRun(() -> onExit.accept(this));
+        var _ = child.onExit().thenRun(() -> onExit.accept(this));
     }
 
     /** Asks all running nodes to stop, and kills those that exceed the time limit. */

@@ -114,6 +114,7 @@ record DirectoryInspection(Path directory, PrintWriter out, PrintWriter err, Str
         return null;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Its annotation would need another dependency.
     void print(String format, @Nullable Object... values) {
         out.println(String.format(Locale.ROOT, format, values));
     }

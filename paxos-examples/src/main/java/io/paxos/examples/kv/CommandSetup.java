@@ -59,7 +59,6 @@ public final class CommandSetup {
         }
     }
 
-    /** Registers a parser. If it throws an {@link IllegalArgumentException}, the user sees only the message. */
     /** A command that is no {@link Callable} only groups its subcommands. */
     private static void requireSubcommand(List<CommandLine> named) {
         CommandLine last = named.get(named.size() - 1);
@@ -82,10 +81,12 @@ public final class CommandSetup {
     }
 
     private static <E extends Enum<E>> void registerEnum(CommandLine root, Class<E> type, String errorFormat) {
-        root.registerConverter(type, text -> Stream.of(type.getEnumConstants())
-                .filter(value -> value.name().equalsIgnoreCase(text))
-                .findFirst()
-                .orElseThrow(() -> new TypeConversionException(errorFormat.formatted(text))));
+        root.registerConverter(
+                type,
+                text -> Stream.of(type.getEnumConstants())
+                        .filter(value -> value.name().equalsIgnoreCase(text))
+                        .findFirst()
+                        .orElseThrow(() -> new TypeConversionException(errorFormat.formatted(text))));
     }
 
     /** As in picocli, the empty value of {@code --flag=} is false. */

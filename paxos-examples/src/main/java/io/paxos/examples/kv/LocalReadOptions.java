@@ -25,7 +25,7 @@ final class LocalReadOptions {
     private @Nullable String nodes;
 
     void validate(NodeId self) {
-        var unused = readFlags(() -> readers(self));
+        var _ = readFlags(() -> readers(self));
     }
 
     private List<NodeId> readers(NodeId self) {

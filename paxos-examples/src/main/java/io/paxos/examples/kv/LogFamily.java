@@ -5,6 +5,7 @@ import io.paxos.LogOrigin;
 import io.paxos.LogReader;
 import io.paxos.transport.netty.client.PaxosClient;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,7 +57,7 @@ public final class LogFamily {
                 children.add(other);
             }
         });
-        return children;
+        return Collections.unmodifiableList(children);
     }
 
     private boolean descendsFrom(int other, int ancestor, int root) {

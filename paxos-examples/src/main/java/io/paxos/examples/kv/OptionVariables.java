@@ -147,8 +147,9 @@ public final class OptionVariables {
     }
 
     private static boolean isAmong(List<String> arguments, OptionSpec option) {
-        return Stream.of(option.names()).anyMatch(name -> arguments.stream()
-                .anyMatch(word -> word.equals(name) || word.startsWith(name + "=")));
+        return Stream.of(option.names())
+                .anyMatch(
+                        name -> arguments.stream().anyMatch(word -> word.equals(name) || word.startsWith(name + "=")));
     }
 
     private static boolean names(String message, String option) {

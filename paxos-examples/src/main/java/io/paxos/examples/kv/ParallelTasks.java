@@ -30,7 +30,7 @@ public final class ParallelTasks implements AutoCloseable {
 
     public void start(Task task) {
         open.incrementAndGet();
-        var unused = ended.submit(() -> {
+        var _ = ended.submit(() -> {
             task.run();
             return true;
         });
@@ -39,7 +39,7 @@ public final class ParallelTasks implements AutoCloseable {
     /** Returns when all tasks have ended, or throws the first failure. */
     public void awaitAll() throws IOException, InterruptedException {
         for (; open.get() > 0; open.decrementAndGet()) {
-            var unused = Futures.awaitIo(ended.take());
+            var _ = Futures.awaitIo(ended.take());
         }
     }
 
@@ -48,7 +48,7 @@ public final class ParallelTasks implements AutoCloseable {
     public void close() {
         threads.shutdownNow();
         try {
-            var unused = threads.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+            var _ = threads.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -247,7 +247,8 @@ public final class ServerCommand implements Callable<Integer> {
             return List.of();
         }
         return readFlags(
-                "--preferred-leaders: ", () -> AddressList.entriesOf("the value", preferredLeaders, "n1,n2").stream()
+                "--preferred-leaders: ",
+                () -> AddressList.entriesOf("the value", preferredLeaders, "n1,n2").stream()
                         .map(NodeId::parse)
                         .distinct()
                         .toList());
@@ -328,7 +329,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     private void stopWithParent(KvServer server) {
         if (parent != 0) {
-            var unused = ProcessHandle.of(parent)
+            var _ = ProcessHandle.of(parent)
                     .map(ProcessHandle::onExit)
                     .orElseGet(() -> CompletableFuture.completedFuture(null))
                     .thenRun(server::stop);

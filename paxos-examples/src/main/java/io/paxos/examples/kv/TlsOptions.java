@@ -70,7 +70,7 @@ public final class TlsOptions {
                             ? null
                             : SecretSource.ofEnvironment(System.getenv()).orElse(null);
             if (source != null) {
-                var unused = source.read();
+                var _ = source.read();
             }
             return source;
         } catch (IOException unusable) {

@@ -137,7 +137,7 @@ final class WitnessCommand implements Callable<Integer> {
         if (founding.isEnabled() && (learners != null || protocol.hasQuorums())) {
             throw new BadFlagException("--learners and --quorums are for one log; omit them with --groups");
         }
-        var unused = readFlags(() -> protocol.applyTo(PaxosNode.builder()));
+        var _ = readFlags(() -> protocol.applyTo(PaxosNode.builder()));
         time.validate(protocol);
         OptionVariables.warnAboutUnknown(System.getenv(), spec);
         tls.validate();

@@ -48,7 +48,7 @@ final class Servers {
     private PaxosClient connect() {
         String list = String.join(",", servers);
         LoginOptions.requireNoLogin("--servers", list);
-        var unused = AddressList.parse("--servers", list);
+        var _ = AddressList.parse("--servers", list);
         return login.read().applyTo(PaxosClient.builder()).addresses(list).connect();
     }
 

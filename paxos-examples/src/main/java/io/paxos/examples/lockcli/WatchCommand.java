@@ -85,7 +85,7 @@ final class WatchCommand extends Subcommand implements Callable<Integer> {
                     }
                 } else if (watch.ended().isDone()) {
                     throw new LockClient.LockException(watch.ended()
-                            .handle((unused, failure) -> String.valueOf(failure))
+                            .handle((_, failure) -> String.valueOf(failure))
                             .join());
                 } else if (!watch.isConnected()) {
                     client.holder(name); // throws with the reason if the outage lasts

@@ -105,7 +105,7 @@ public final class Seats {
     public void expireWhileLeading(PaxosNode node) {
         node.whileLeading(leadership -> {
             ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-            var unused = timer.scheduleWithFixedDelay(this::expireAll, 0, EXPIRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = timer.scheduleWithFixedDelay(this::expireAll, 0, EXPIRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             return timer::shutdown;
         });
     }

@@ -78,6 +78,7 @@ record OneSeed(RunOptions flags, Simulator<?, ?, ?> simulation, SimulationOption
         }
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Its annotation would need another dependency.
     private void print(String format, @Nullable Object... values) {
         output.out().println(String.format(Locale.ROOT, format, values));
     }

@@ -105,7 +105,7 @@ public final class BankBenchmark {
 
     private void run(String part) throws Exception {
         while (List.of("joint", "backup").contains(part) && client.presentTime().equals(Instant.EPOCH)) {
-            var unused = BankCluster.transfer(client, 0, 1).commit().join(); // Transactions switch commit time on.
+            var _ = BankCluster.transfer(client, 0, 1).commit().join(); // Transactions switch commit time on.
         }
         switch (part) {
             case "latency" -> compareLatencies();
@@ -130,8 +130,9 @@ public final class BankBenchmark {
 
     /** The commands write, but add nothing, so that audits balance. */
     private ClosedLoop commands(int inFlight, IntSupplier accounts) {
-        return new ClosedLoop(inFlight, lane -> client.execute(Bank.add(accounts.getAsInt(), 0))
-                .thenApply(Outcome.Done.class::isInstance));
+        return new ClosedLoop(
+                inFlight,
+                lane -> client.execute(Bank.add(accounts.getAsInt(), 0)).thenApply(Outcome.Done.class::isInstance));
     }
 
     /** Each transfer spans two groups. */
@@ -268,8 +269,7 @@ public final class BankBenchmark {
 
     private Figures timeAudit(boolean isByAccount, boolean isAtOneTime) {
         long startNanos = System.nanoTime();
-        var unused =
-                isAtOneTime ? BankCluster.auditAtOneTime(client, isByAccount) : BankCluster.audit(client, isByAccount);
+        var _ = isAtOneTime ? BankCluster.auditAtOneTime(client, isByAccount) : BankCluster.audit(client, isByAccount);
         double millis = (System.nanoTime() - startNanos) / 1e6;
         return new Figures(1_000 / millis, millis, millis, millis, 1);
     }

@@ -103,7 +103,7 @@ public final class BankProcess {
     private static void transferRepeatedly(PaxosClient client, int[] accounts) {
         int from = anyOf(accounts);
         int to = anyOf(accounts);
-        var unused = BankCluster.transfer(client, from, to)
+        var _ = BankCluster.transfer(client, from, to)
                 .commit()
                 .thenCompose(outcome -> client.execute(Bank.send(to, 1 + from % 9, from)))
                 .thenRunAsync(() -> transferRepeatedly(client, accounts));

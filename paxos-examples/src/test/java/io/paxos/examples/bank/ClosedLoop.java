@@ -35,7 +35,7 @@ final class ClosedLoop {
             long sentNanos = System.nanoTime();
             CompletableFuture<Boolean> result = call.apply(lane);
             if (!result.isDone()) {
-                var unused = result.thenAccept(hasSucceeded -> {
+                var _ = result.thenAccept(hasSucceeded -> {
                     if (record(sentNanos, hasSucceeded)) {
                         run(lane);
                     }

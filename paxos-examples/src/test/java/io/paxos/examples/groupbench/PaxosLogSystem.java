@@ -53,12 +53,12 @@ final class PaxosLogSystem implements MeasuredSystem {
         public Optional<MeasuredClient> clientIfLeading() {
             return node.leader()
                     .filter(leader -> leader.toString().equals(name))
-                    .map(unused -> this);
+                    .map(_ -> this);
         }
 
         @Override
         public void write(int group, byte[] command, Consumer<WriteResult> onResult) {
-            var unused = node.execute(command).thenAccept(outcome -> onResult.accept(PaxosSystem.resultOf(outcome)));
+            var _ = node.execute(command).thenAccept(outcome -> onResult.accept(PaxosSystem.resultOf(outcome)));
         }
 
         @Override

@@ -87,10 +87,12 @@ final class PaxosReplicas implements MeasuredServer {
     }
 
     private long gauge(String name) {
-        return (long) gauges.computeIfAbsent(name, absent -> host.metrics().all().stream()
-                        .filter(metric -> metric.name().equals(name))
-                        .findFirst()
-                        .orElseThrow())
+        return (long) gauges.computeIfAbsent(
+                        name,
+                        absent -> host.metrics().all().stream()
+                                .filter(metric -> metric.name().equals(name))
+                                .findFirst()
+                                .orElseThrow())
                 .value();
     }
 
@@ -128,8 +130,9 @@ final class PaxosReplicas implements MeasuredServer {
     public CompletableFuture<String> read(int group) {
         return host.group(group)
                 .map(replica -> replica.node()
-                        .read(ReadLevel.LINEARIZABLE, () -> replica.stateMachine()
-                                .commands())
+                        .read(
+                                ReadLevel.LINEARIZABLE,
+                                () -> replica.stateMachine().commands())
                         .thenApply(result -> result.value().toString()))
                 .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("the replica does not run")));
     }

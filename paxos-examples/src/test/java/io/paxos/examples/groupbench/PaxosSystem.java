@@ -40,9 +40,11 @@ final class PaxosSystem implements MeasuredSystem {
 
     @Override
     public MeasuredClient connect(ClusterShape shape) {
-        return connect(shape, client -> IntStream.rangeClosed(1, shape.groups())
-                .mapToObj(client::log)
-                .toList());
+        return connect(
+                shape,
+                client -> IntStream.rangeClosed(1, shape.groups())
+                        .mapToObj(client::log)
+                        .toList());
     }
 
     static NettyTransport transportOf(ClusterShape shape) {
@@ -63,7 +65,7 @@ final class PaxosSystem implements MeasuredSystem {
         return new MeasuredClient() {
             @Override
             public void write(int group, byte[] command, Consumer<WriteResult> onResult) {
-                var unused = views.get(group - 1)
+                var _ = views.get(group - 1)
                         .execute(command, TIMEOUT)
                         .thenAccept(outcome -> onResult.accept(resultOf(outcome)));
             }

@@ -63,7 +63,7 @@ public final class WakeBenchmark {
             hosts.forEach(host -> host.awaitReady(TIMEOUT));
             for (int group = 1; group <= BUSY_GROUPS; group++) {
                 int busy = group;
-                var unused = timer.scheduleAtFixedRate(() -> writeToBusy(busy), 7L * group, 20, TimeUnit.MILLISECONDS);
+                var _ = timer.scheduleAtFixedRate(() -> writeToBusy(busy), 7L * group, 20, TimeUnit.MILLISECONDS);
             }
             System.out.println("warm-up " + writeToEach().toMap());
             ComparedRounds table = new ComparedRounds();
@@ -115,7 +115,7 @@ public final class WakeBenchmark {
 
     private void writeToBusy(int group) {
         long beganNanos = System.nanoTime();
-        var unused = hosts.get(1).log(group).submit(COMMAND, TIMEOUT).whenComplete((result, failed) -> {
+        var _ = hosts.get(1).log(group).submit(COMMAND, TIMEOUT).whenComplete((result, failed) -> {
             synchronized (busyNanos) {
                 busyNanos.add(System.nanoTime() - beganNanos);
             }

@@ -112,9 +112,10 @@ final class KubernetesPlay {
 
     private void checkPortsAreClosed() {
         String commands = commandsOf("Reach the admin port", 0).replace("shop-1.shop-members", addressOf(1));
-        await("a status with TLS, and without a reason such as an open port", () -> run("rm -f cluster.public\n"
-                        + commands.strip() + " --timeout-millis 60000 || true")
-                .matches("(?s).*\\nn1 .* yes *\\n.*"));
+        await(
+                "a status with TLS, and without a reason such as an open port",
+                () -> run("rm -f cluster.public\n" + commands.strip() + " --timeout-millis 60000 || true")
+                        .matches("(?s).*\\nn1 .* yes *\\n.*"));
         String server = " --server https://" + addressOf(1) + ":8001 --trust cluster.public";
         String refusal = run("paxos-kv confirm 1" + server + " 2>&1 || true");
         assertTrue(refusal.contains("a change needs the secret"), refusal);

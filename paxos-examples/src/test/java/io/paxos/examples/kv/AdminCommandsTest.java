@@ -109,7 +109,8 @@ class AdminCommandsTest {
         PaxosNode successor = cluster.followers().get(0);
         String id = successor.status().node().toString();
         cluster.await(
-                "the leader knows the health of " + id, () -> cluster.leader().status().membership().members().stream()
+                "the leader knows the health of " + id,
+                () -> cluster.leader().status().membership().members().stream()
                         .allMatch(member -> member.knownChosen().orElse(0) > 0));
 
         CommandRun.of("transfer", "--server", url(successor.status().node().number()), "--secret-file", secretFile)

@@ -40,7 +40,7 @@ class BackupIT {
     /** Increments one key while the old cluster answers, and notes the slot of each acknowledgement. */
     private record Incrementer(PaxosClient client, String key, List<Long> slots, CompletableFuture<Outcome> end) {
         void run() {
-            var unused = client.execute(increment(key), TIMEOUT).thenAccept(outcome -> {
+            var _ = client.execute(increment(key), TIMEOUT).thenAccept(outcome -> {
                 if (outcome instanceof Outcome.Done done && done.position().slot() < Integer.MAX_VALUE) {
                     slots.add(done.position().slot());
                     run();

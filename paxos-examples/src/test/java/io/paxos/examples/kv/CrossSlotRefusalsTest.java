@@ -138,12 +138,13 @@ class CrossSlotRefusalsTest {
             String key = hosts.tagOf(1);
             String other = hosts.tagOf(2);
             String free = OptionParser.text(KeySlots.anyKeyIn(new HashSlotRange(HashSlots.of(key) ^ 1, 1)));
-            KvCluster.await("a transaction", () -> hosts.ask(2, "MSET " + key + " 0 " + other + " 0")
-                    .equals("+OK"));
+            KvCluster.await(
+                    "a transaction",
+                    () -> hosts.ask(2, "MSET " + key + " 0 " + other + " 0").equals("+OK"));
             try (RespSocket client = hosts.connect(2);
                     RespSocket plain = hosts.connect(1)) {
                 CompletableFuture<Boolean> hangs = new CompletableFuture<>();
-                var unused = hosts.host(2)
+                var _ = hosts.host(2)
                         .group(2)
                         .orElseThrow()
                         .node()
@@ -238,7 +239,7 @@ class CrossSlotRefusalsTest {
     }
 
     private static void hang(PaxosNode node, Semaphore release) {
-        var unused = node.read(ReadLevel.LOCAL, () -> {
+        var _ = node.read(ReadLevel.LOCAL, () -> {
             release.acquireUninterruptibly();
             return true;
         });
@@ -259,7 +260,7 @@ class CrossSlotRefusalsTest {
         KvCluster.await("the end of earlier locks", () -> !first.hasLocks());
         for (int host : List.of(1, 4, 5)) {
             var second = hosts.host(host).group(2).orElseThrow();
-            var unused = second.node().read(ReadLevel.LOCAL, () -> {
+            var _ = second.node().read(ReadLevel.LOCAL, () -> {
                 release.acquireUninterruptibly();
                 return true;
             });

@@ -167,8 +167,10 @@ class DiskFaultIT {
             assertTrue(log.contains(id(LEADER) + ": disk slow: oldest write "), log);
             assertTrue(log.contains("Until the disk is healthy, this node avoids leading"), log);
             assertTrue(log.contains(id(LEADER) + ": transfers leadership and takes no commands"), log);
-            KvCluster.await("recovery of the disk", () -> cluster.logText(LEADER)
-                    .contains(id(LEADER) + ": the disk is healthy again; this node may lead"));
+            KvCluster.await(
+                    "recovery of the disk",
+                    () -> cluster.logText(LEADER)
+                            .contains(id(LEADER) + ": the disk is healthy again; this node may lead"));
             cluster.awaitReady(LEADER);
             clients.awaitProgress();
             clients.stopAndCheck();

@@ -134,8 +134,9 @@ class DiskStoreIT {
                 KvClient client = new KvClient()) {
             assertEquals(":1", client.callUntilAnswered(ports[0], increment(1)));
             client.callUntilAnswered(ports[0], "BGSAVE");
-            KvCluster.await("a snapshot", () -> !client.callUntilAnswered(ports[0], "LASTSAVE")
-                    .equals(":0"));
+            KvCluster.await(
+                    "a snapshot",
+                    () -> !client.callUntilAnswered(ports[0], "LASTSAVE").equals(":0"));
             client.callUntilAnswered(ports[0], "SET expiring v EX 10000");
             CommandRun.of("backup", "--data=" + home.resolve("first"), "--to", backup, "--server=127.0.0.1:" + ports[0])
                     .assertSucceeded();

@@ -151,7 +151,7 @@ class DormantHostsIT {
     }
 
     private void writeUntilStopped(PaxosClient view, int group, CompletableFuture<Boolean> ended) {
-        var unused = write(view, group).whenComplete((result, failure) -> {
+        var _ = write(view, group).whenComplete((result, failure) -> {
             if (failure != null) {
                 ended.completeExceptionally(failure);
             } else if (isStopped) {
@@ -193,8 +193,9 @@ class DormantHostsIT {
     }
 
     private static void awaitDormant(CounterHosts hosts, int replicasMin) {
-        KvCluster.await(replicasMin + " dormant replicas on each host", () -> hosts.askAll("dormant").stream()
-                .allMatch(count -> count >= replicasMin));
+        KvCluster.await(
+                replicasMin + " dormant replicas on each host",
+                () -> hosts.askAll("dormant").stream().allMatch(count -> count >= replicasMin));
     }
 
     /** Each host reads its own replica. */

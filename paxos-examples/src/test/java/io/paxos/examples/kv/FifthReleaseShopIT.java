@@ -164,17 +164,21 @@ class FifthReleaseShopIT {
     }
 
     private void skipFailedCommand() {
-        KvCluster.await("the failure of all nodes", () -> nodes.stream()
-                .allMatch(node -> node.failedCommand().isPresent()));
+        KvCluster.await(
+                "the failure of all nodes",
+                () -> nodes.stream().allMatch(node -> node.failedCommand().isPresent()));
         nodes.forEach(node -> assertIsRecorded(node.failedCommand().orElseThrow()));
         FailedCommand failed = nodes.get(0).failedCommand().orElseThrow();
         // A node refuses the skip until it has received the reports of all failures.
-        KvCluster.await("the skip", () -> nodes.get(0)
-                .skipCommand(failed.position(), failed.checksum())
-                .handle((done, refusal) -> refusal == null)
-                .join());
-        KvCluster.await("the end of the failure", () -> nodes.stream()
-                .allMatch(node -> node.failedCommand().isEmpty()));
+        KvCluster.await(
+                "the skip",
+                () -> nodes.get(0)
+                        .skipCommand(failed.position(), failed.checksum())
+                        .handle((done, refusal) -> refusal == null)
+                        .join());
+        KvCluster.await(
+                "the end of the failure",
+                () -> nodes.stream().allMatch(node -> node.failedCommand().isEmpty()));
     }
 
     private void assertNodesServe() {
@@ -285,8 +289,9 @@ class FifthReleaseShopIT {
 
     /** Waits, because open transactions and messages take effect only after the start. */
     private void awaitBalances(Function<String, ReplicatedLog> logOfAccount) {
-        balances.forEach((account, balance) ->
-                KvCluster.await(account + " at " + balance, () -> CODECS.on(logOfAccount.apply(account))
+        balances.forEach((account, balance) -> KvCluster.await(
+                account + " at " + balance,
+                () -> CODECS.on(logOfAccount.apply(account))
                         .query(ReadLevel.LINEARIZABLE, account, TIMEOUT)
                         .handle((result, failure) -> failure == null && balance.equals(result.value()))
                         .join()));

@@ -136,9 +136,11 @@ public final class KvHosts implements AutoCloseable {
         for (int number : embedded.keySet()) {
             PaxosHost<KvStateMachine> host = host(number);
             host.awaitReady(TIMEOUT);
-            KvCluster.await("the addresses on n" + number, () -> host.layout().hosts().stream()
-                    .allMatch(each ->
-                            host.isReachable(each.node()) && each.addresses().containsKey(ClusterRoutes.SERVICE)));
+            KvCluster.await(
+                    "the addresses on n" + number,
+                    () -> host.layout().hosts().stream()
+                            .allMatch(each -> host.isReachable(each.node())
+                                    && each.addresses().containsKey(ClusterRoutes.SERVICE)));
         }
     }
 

@@ -33,7 +33,8 @@ class LearnerIT {
                 assertEquals("learner", cluster.info(LEARNER, "role"));
                 clients.awaitProgress();
                 KvCluster.await(
-                        "progress of n4 in the leader INFO", () -> cluster.info(cluster.awaitLeader(), "learner_n4")
+                        "progress of n4 in the leader INFO",
+                        () -> cluster.info(cluster.awaitLeader(), "learner_n4")
                                 .matches("known_chosen_slot=[1-9].*,silent_millis=[0-9]+"));
 
                 cluster.kill(LEARNER);
@@ -44,10 +45,13 @@ class LearnerIT {
                 assertTrue(cluster.isAlive(LEARNER));
                 clients.awaitProgress();
                 clients.stopAndCheck();
-                KvCluster.await("catch-up of learner n4", () -> cluster.info(LEARNER, "applied_slot")
-                        .equals(cluster.info(cluster.awaitLeader(), "applied_slot")));
-                KvCluster.await("zero lag at the leader", () -> cluster.info(cluster.awaitLeader(), "learner_n4")
-                        .contains("lag_slots=0"));
+                KvCluster.await(
+                        "catch-up of learner n4",
+                        () -> cluster.info(LEARNER, "applied_slot")
+                                .equals(cluster.info(cluster.awaitLeader(), "applied_slot")));
+                KvCluster.await(
+                        "zero lag at the leader",
+                        () -> cluster.info(cluster.awaitLeader(), "learner_n4").contains("lag_slots=0"));
                 assertCommandsAreAnsweredByTheLearner(cluster);
             }
         }

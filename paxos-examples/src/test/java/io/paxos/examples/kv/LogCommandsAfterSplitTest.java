@@ -82,8 +82,9 @@ class LogCommandsAfterSplitTest {
                 write(4, "sibling");
                 KvCluster.await(
                         "the copies of the children",
-                        () -> Stream.of(2, 3, 4).noneMatch(group -> valuesIn("running.group-" + group)
-                                        .isEmpty())
+                        () -> Stream.of(2, 3, 4)
+                                        .noneMatch(group -> valuesIn("running.group-" + group)
+                                                .isEmpty())
                                 && valuesIn("running").size() == 2);
             } finally {
                 following.interrupt();

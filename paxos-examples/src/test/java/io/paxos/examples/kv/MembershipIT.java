@@ -67,8 +67,9 @@ class MembershipIT {
         cluster.wipe(lost);
         cluster.start(lost, List.of(TIMING, "--join"));
         cluster.awaitReady(lost);
-        measure("replace the wiped voter", () -> cluster.member(lost, "replace " + id(lost))
-                .assertSucceeded());
+        measure(
+                "replace the wiped voter",
+                () -> cluster.member(lost, "replace " + id(lost)).assertSucceeded());
         cluster.makeLeader(lost); // only a voter can lead
     }
 

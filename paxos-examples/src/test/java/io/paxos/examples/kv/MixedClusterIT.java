@@ -124,8 +124,10 @@ class MixedClusterIT {
     }
 
     private static void awaitVoters(KvCluster cluster, String voters) {
-        KvCluster.await("voters " + voters + " on every node", () -> IntStream.range(0, KvCluster.NODES)
-                .allMatch(node -> cluster.info(node, "voters").equals(voters)));
+        KvCluster.await(
+                "voters " + voters + " on every node",
+                () -> IntStream.range(0, KvCluster.NODES)
+                        .allMatch(node -> cluster.info(node, "voters").equals(voters)));
     }
 
     private static String takeSnapshot(KvCluster cluster, int node) {

@@ -284,8 +284,9 @@ class MonitoringTest {
     }
 
     private void await(int node, String path, int code, String text) {
-        KvCluster.await(code + " " + text + " at " + path, () -> HttpAnswer.get(adminPorts[node], path)
-                .is(code, text));
+        KvCluster.await(
+                code + " " + text + " at " + path,
+                () -> HttpAnswer.get(adminPorts[node], path).is(code, text));
     }
 
     private void assertStatus(int exitCode, String pattern) {

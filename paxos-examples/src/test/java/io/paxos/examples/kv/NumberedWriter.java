@@ -44,7 +44,7 @@ final class NumberedWriter implements AutoCloseable {
     void submitNext() throws InterruptedException {
         acquire(1);
         int number = ++submitted;
-        var unused = client.execute(KvCommand.add(key.getBytes(UTF_8), number).encode(), TIMEOUT)
+        var _ = client.execute(KvCommand.add(key.getBytes(UTF_8), number).encode(), TIMEOUT)
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.Done done) {
                         positions[number] = done.position();

@@ -117,9 +117,12 @@ final class RandomRedisCommands {
         define("INCRBY DECRBY", 4, () -> List.of(key(), pick(oneIn(6) ? NOT_NUMBERS : NUMBERS)));
         define("SETEX", 3, () -> List.of(key(), time("EX"), value()));
         define("PSETEX", 3, () -> List.of(key(), time("PX"), value()));
-        define("MSET MSETNX", 4, () -> keys().stream()
-                .flatMap(key -> List.of(key, value()).stream())
-                .toList());
+        define(
+                "MSET MSETNX",
+                4,
+                () -> keys().stream()
+                        .flatMap(key -> List.of(key, value()).stream())
+                        .toList());
         defineScript("SET", 20, () -> {
             String key = key();
             List<String> options = options("NX XX GET KEEPTTL EX PX EXAT PXAT");

@@ -88,7 +88,7 @@ class ReachableServerTest {
     @ValueSource(strings = {"", " --groups=1 --replicas=1"})
     void theSecretAndTheUsersCloseBothPorts(String groups) throws Exception {
         String tail = "log tail --servers=" + clients + (groups.isEmpty() ? "" : " --group=1");
-        try (KvServer unused = start(CLOSED + groups);
+        try (var _ = start(CLOSED + groups);
                 RespSocket plain = new RespSocket(port)) {
             assertTrue(plain.ask("FLUSHALL").startsWith("-NOAUTH"));
             assertEquals("+OK | +OK", plain.ask("AUTH admin " + PASSWORD, "SET k v"));
@@ -106,7 +106,7 @@ class ReachableServerTest {
 
     @Test
     void requiredTlsRefusesAPlainRedisClient() throws Exception {
-        try (KvServer unused = start(CLOSED + " --client-tls=required")) {
+        try (var _ = start(CLOSED + " --client-tls=required")) {
             assertContains(
                     "the server requires TLS; set --trust",
                     run("status " + redis + LOGIN).out());
@@ -116,7 +116,7 @@ class ReachableServerTest {
 
     @Test
     void aChangedUsersFileCannotOpenThePort() throws Exception {
-        try (KvServer unused = start(CLOSED);
+        try (var _ = start(CLOSED);
                 RespSocket plain = new RespSocket(port)) {
             Files.writeString(home.resolve("users"), USERS + "default admin none");
             awaitReason("kept the old users");
@@ -128,7 +128,7 @@ class ReachableServerTest {
     @Test
     void anOpenServerAdmitsOldClientsUntilTheDefaultUserIsRemoved() throws Exception {
         Files.writeString(home.resolve("users"), USERS + "default admin none");
-        try (KvServer unused = start(CLOSED + " --protected-mode=no");
+        try (var _ = start(CLOSED + " --protected-mode=no");
                 RespSocket old = new RespSocket(port)) {
             assertEquals("+OK", old.ask("SET k v"));
             run("log tail --servers=" + clients).assertSucceeded();
@@ -143,7 +143,7 @@ class ReachableServerTest {
 
     @Test
     void oneSettingOpensBothPortsWithoutAnyFile() throws Exception {
-        try (KvServer unused = start("--protected-mode=no")) {
+        try (var _ = start("--protected-mode=no")) {
             assertEquals("+OK", askWithoutLogin("SET k v"));
             run("log tail --servers=" + clients).assertSucceeded();
             awaitReason(OPEN_REDIS);
@@ -156,7 +156,7 @@ class ReachableServerTest {
         SampleCa ca = SampleCa.root("clients", 30);
         ca.issue(30, HOST).write(home.resolve("crt"), home.resolve("key"));
         Files.writeString(home.resolve("ca"), ca.pem());
-        try (KvServer unused = start("--protected-mode=no --client-tls-certificate=~/crt --client-tls-key=~/key")) {
+        try (var _ = start("--protected-mode=no --client-tls-certificate=~/crt --client-tls-key=~/key")) {
             run("log tail --tls-ca=~/ca --servers=" + clients).assertSucceeded();
             run("log tail --servers=" + clients).assertFailed(1, "needs TLS");
         }
@@ -164,7 +164,7 @@ class ReachableServerTest {
 
     @Test
     void theToolsReachTheAdminPortByHttps() throws Exception {
-        try (KvServer unused = start(CLOSED + " --admin-secret-file=~/password")) {
+        try (var _ = start(CLOSED + " --admin-secret-file=~/password")) {
             String server = " --secret-file=~/password --server=https://" + admin;
             run("status https://" + admin + TRUST).assertSucceeded();
             assertContains("n1", run("member list" + server + TRUST).assertSucceeded());
@@ -177,7 +177,7 @@ class ReachableServerTest {
 
     @Test
     void anHttpRequestEndsTheConnectionWithoutEffect() throws Exception {
-        try (KvServer unused = start("--protected-mode=no");
+        try (var _ = start("--protected-mode=no");
                 RespSocket browser = new RespSocket(port)) {
             assertEquals("+OK", askWithoutLogin("SET /config v"));
             assertEquals("-ERR Protocol error: this is not an HTTP server", browser.ask("DEL /config HTTP/1.1"));

@@ -30,8 +30,9 @@ class RejoinIT {
             clients.awaitProgress();
 
             cluster.start(LOST);
-            KvCluster.await("log line for the refusal", () -> cluster.logText(LOST)
-                    .contains("this directory was wiped or replaced: n"));
+            KvCluster.await(
+                    "log line for the refusal",
+                    () -> cluster.logText(LOST).contains("this directory was wiped or replaced: n"));
             assertEquals("no", cluster.info(LOST, "ready"));
             cluster.kill(LOST);
 

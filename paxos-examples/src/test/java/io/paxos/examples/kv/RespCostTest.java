@@ -71,14 +71,14 @@ class RespCostTest {
             assertEquals(SetBurst.COMMANDS, channel.inboundMessages().size());
             channel.inboundMessages().clear();
         });
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     @Test
     void aSetIsAnswered() {
         EmbeddedChannel channel = SetBurst.server();
         hold(ANSWERED, () -> assertEquals(SetBurst.COMMANDS * "+OK\r\n".length(), exchange(channel, requests)));
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     @Test
@@ -87,7 +87,7 @@ class RespCostTest {
         exchange(channel, requests);
         byte[] reads = SetBurst.reads();
         hold(READ, () -> assertEquals(SetBurst.COMMANDS * ("$256\r\n\r\n".length() + 256), exchange(channel, reads)));
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     /** Returns the size of the replies. */

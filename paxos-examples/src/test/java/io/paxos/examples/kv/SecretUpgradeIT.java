@@ -161,9 +161,12 @@ class SecretUpgradeIT {
 
     private void awaitConnected(int node) {
         cluster.awaitReady(node);
-        KvCluster.await("all connections", () -> IntStream.range(0, KvCluster.NODES)
-                .filter(other -> other != node)
-                .allMatch(other -> cluster.info(other, "peer_n" + (node + 1)).endsWith("=reachable")));
+        KvCluster.await(
+                "all connections",
+                () -> IntStream.range(0, KvCluster.NODES)
+                        .filter(other -> other != node)
+                        .allMatch(other ->
+                                cluster.info(other, "peer_n" + (node + 1)).endsWith("=reachable")));
         clients.awaitProgress();
     }
 

@@ -103,8 +103,7 @@ class SqliteRollingUpgradeIT {
                             .secret(SECRET)
                             .start()) {
                 System.out.println(endpoint + ", " + admin.localAddress());
-                var unused =
-                        ProcessHandle.current().parent().orElseThrow().onExit().thenRun(node::close);
+                var _ = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(node::close);
                 NodeEnd end = node.awaitEnd();
                 System.out.println(end.reason());
             }

@@ -65,7 +65,8 @@ class TransactionCommandsTest {
                     .join()
                     .isCommitted());
             hosts.await(
-                    "the metrics appear", () -> !HostMetrics.of(hosts.host(1).metrics())
+                    "the metrics appear",
+                    () -> !HostMetrics.of(hosts.host(1).metrics())
                             .acrossGroups()
                             .isEmpty());
             return HttpAnswer.get(admin.localAddress().getPort(), "/metrics").body();
@@ -94,9 +95,10 @@ class TransactionCommandsTest {
             try {
                 Transaction all = hosts.host(1).transaction();
                 List.of(1, 2, 3).forEach(group -> all.add(group, new byte[0]));
-                var unused = all.commit();
-                hosts.await("two groups are locked", () -> HttpAnswer.get(port, "/")
-                        .is(200, "<dt>Locks of transactions<dd>2"));
+                var _ = all.commit();
+                hosts.await(
+                        "two groups are locked",
+                        () -> HttpAnswer.get(port, "/").is(200, "<dt>Locks of transactions<dd>2"));
                 hosts.leader(2).node().backup(home.resolve("locked"));
 
                 CommandRun partial = run("transaction list" + server);
@@ -106,9 +108,12 @@ class TransactionCommandsTest {
             } finally {
                 vote.complete(Optional.empty());
             }
-            hosts.await("the transaction ends", () -> run("transaction list" + server)
-                    .out()
-                    .startsWith("old locks 0, open transactions 0, outboxes in use 0, uncovered groups 0 of 3"));
+            hosts.await(
+                    "the transaction ends",
+                    () -> run("transaction list" + server)
+                            .out()
+                            .startsWith(
+                                    "old locks 0, open transactions 0, outboxes in use 0, uncovered groups 0 of 3"));
             assertMatches(
                     "is intact", run("backup verify " + home.resolve("locked")).assertSucceeded());
             run(restore + asAdmin).assertFailed(1, "Transactions may then be applied in only some groups");

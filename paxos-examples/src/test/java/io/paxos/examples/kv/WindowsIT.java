@@ -67,7 +67,8 @@ class WindowsIT {
         }
         lowerClassVersions(Files.copy(Path.of("target", "paxos-kv.jar"), home.resolve("kv.jar")));
         Path source = Files.writeString(home.resolve("Reader.java"), READER);
-        Tools.runJdkTool("javac", "-proc:none", "--release", "" + JAVA_VERSION, "-d", home.toString(), source.toString());
+        Tools.runJdkTool(
+                "javac", "-proc:none", "--release", "" + JAVA_VERSION, "-d", home.toString(), source.toString());
     }
 
     /** Lets the older JDK load the classes. A call of a method that it lacks still fails. */
@@ -75,7 +76,8 @@ class WindowsIT {
         int major = ClassFileFormatVersion.valueOf("RELEASE_" + JAVA_VERSION).major();
         try (FileSystem entries = FileSystems.newFileSystem(jar);
                 Stream<Path> files = Files.walk(entries.getPath("io", "paxos"))) {
-            for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".class")).toList()) {
                 byte[] content = Files.readAllBytes(file);
                 ByteBuffer.wrap(content).putShort(6, (short) major);
                 Files.write(file, content);

@@ -130,6 +130,7 @@ final class WitnessBenchmark {
         return Long.parseLong(client.call(cluster.port(node), "DBSIZE").reply().substring(1));
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Its annotation would need another dependency.
     private void print(String format, long begunNanos, Object... values) throws IOException {
         var store = Files.getFileStore(witnessDisk);
         System.out.printf(

@@ -100,7 +100,7 @@ final class ListenersPlay {
                         "--users=" + home.resolve("users.txt"),
                         "--new-password-file=" + home.resolve("password"))
                 .assertSucceeded();
-        Process unused = machine.start(program.arguments.formatted(ServerMachine.ADDRESS)
+        var _ = machine.start(program.arguments.formatted(ServerMachine.ADDRESS)
                 + " --data second --cluster-secret-file cluster.secret --admin-host 0.0.0.0"
                 + " --admin-secret-file admin.secret"
                 + (program.listeners.contains(Listener.CLIENTS) ? " --host 0.0.0.0 --users users.txt" : ""));

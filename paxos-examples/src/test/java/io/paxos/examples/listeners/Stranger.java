@@ -71,8 +71,9 @@ record Stranger(String publicPart, boolean meetsHost, String storedValue) {
 
     private void checkClients() {
         for (UnaryOperator<PaxosClientBuilder> settings : List.<UnaryOperator<PaxosClientBuilder>>of(
-                UnaryOperator.identity(), builder -> builder.trust(publicPart), builder -> builder.trust(publicPart)
-                        .login("owner", "a guess"))) {
+                UnaryOperator.identity(),
+                builder -> builder.trust(publicPart),
+                builder -> builder.trust(publicPart).login("owner", "a guess"))) {
             try (PaxosClient client = settings.apply(PaxosClient.builder())
                     .address(ServerMachine.ADDRESS, Listener.CLIENTS.port)
                     .connect()) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ApiPageTest {
     /** Starts three nodes on the example transport, applies seven commands, and counts them in a restored backup. */
+    @SuppressWarnings("InlineFormatString") // The template is too long for its call.
     private static final String PROGRAM = """
             import io.paxos.*;
             import io.paxos.message.*;

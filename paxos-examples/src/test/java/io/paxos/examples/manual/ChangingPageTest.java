@@ -264,8 +264,10 @@ class ChangingPageTest {
         Codec<OldOrder> same = Codec.json(OldOrder.class);
 
         StateMachineCheck.of(() -> new OldShop(same), same, orders).assertUpgradesFrom(resources.resolve("shop-1.txt"));
-        assertThrows(AssertionError.class, () -> StateMachineCheck.of(() -> new OldShop(other), other, orders)
-                .assertUpgradesFrom(resources.resolve("shop-1.txt")));
+        assertThrows(
+                AssertionError.class,
+                () -> StateMachineCheck.of(() -> new OldShop(other), other, orders)
+                        .assertUpgradesFrom(resources.resolve("shop-1.txt")));
     }
 
     record OrderWithZero(String type, long cents, long discount) {}

@@ -246,16 +246,12 @@ class ConfigurationPageTest {
     }
 
     private static void build(Object builder) throws IOException {
-        if (builder instanceof NodeBuilder node) {
-            Internals.check(node);
-        } else if (builder instanceof HostBuilder<?> host) {
-            host.start().close();
-        } else if (builder instanceof NettyTransportBuilder transport) {
-            transport.build().close();
-        } else if (builder instanceof NettyClientEndpointBuilder endpoint) {
-            endpoint.start().close();
-        } else {
-            ((PaxosClientBuilder) builder).connect().close();
+        switch (builder) {
+            case NodeBuilder node -> Internals.check(node);
+            case HostBuilder<?> host -> host.start().close();
+            case NettyTransportBuilder transport -> transport.build().close();
+            case NettyClientEndpointBuilder endpoint -> endpoint.start().close();
+            default -> ((PaxosClientBuilder) builder).connect().close();
         }
     }
 

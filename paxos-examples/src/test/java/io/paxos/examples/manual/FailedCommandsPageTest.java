@@ -116,7 +116,7 @@ class FailedCommandsPageTest {
         try (var cluster = TestCluster.of(1, FailingService::new)) {
             String data = "--data=" + cluster.directory(1);
             run("command show", data).assertFailed(1, "holds no failed command");
-            var unused = cluster.node(1).execute(BAD);
+            var _ = cluster.node(1).execute(BAD);
             assertTrue(cluster.node(1).awaitEnd().failed());
             cluster.stop(cluster.node(1));
             FailedCommand failed = FailedCommand.readFrom(cluster.directory(1)).orElseThrow();

@@ -22,7 +22,7 @@ final class FailingService implements StateMachine {
 
     /** Takes {@code ID DIRECTORY PEERS CLIENT_PORT ADMIN_PORT}. */
     public static void main(String[] arguments) throws Exception {
-        var unused = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> System.exit(1));
+        var _ = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> System.exit(1));
         PaxosNode node = PaxosNode.builder()
                 .cluster("failing")
                 .node(arguments[0])

@@ -53,7 +53,8 @@ class FailuresPageTest {
     @Test
     void theSmallerSideOfAPartitionAnswersOnlyLocalReads() throws Exception {
         try (var cluster = TestCluster.of(
-                3, () -> ValueMachine.of(CODECS, 0L, Codec.LONG, (sum, add) -> new Transition<>(sum + add, sum + add))
+                3,
+                () -> ValueMachine.of(CODECS, 0L, Codec.LONG, (sum, add) -> new Transition<>(sum + add, sum + add))
                         .withQueries((sum, query) -> sum))) {
             PaxosNode cutOff = cluster.leader();
             cutOff.submitAndWait(bytesOf(1), LONG);

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class GroupsPageTest {
     /** The parameters and static members are the names that the pages introduce in their text. */
+    @SuppressWarnings("InlineFormatString") // The template is too long for its call.
     private static final String PROGRAM = """
             import io.paxos.*;
             import io.paxos.model.*;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compiles the code of {@code docs/one-log/simulation.md}, and runs its model against the tutorial's state machine. */
 @Tag("slow")
 class SimulationPageTest {
+    @SuppressWarnings("InlineFormatString") // The template is too long for its call.
     private static final String PROGRAM = """
             import io.paxos.StateMachine;
             import io.paxos.model.Entry;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class SplittingPageTest {
     /** Takes the snippet that splits. */
+    @SuppressWarnings("InlineFormatString") // The template is too long for its call.
     private static final String PROGRAM = """
             import io.paxos.*;
             import io.paxos.simulation.StateMachineCheck;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compiles the code of {@code docs/one-log/tables.md} as a reader's project would. */
 @Tag("slow")
 class TablesPageTest {
+    @SuppressWarnings("InlineFormatString") // The template is too long for its call.
     private static final String SNIPPETS = """
             import io.paxos.*;
             import io.paxos.tables.*;

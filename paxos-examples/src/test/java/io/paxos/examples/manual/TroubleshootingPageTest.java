@@ -22,6 +22,7 @@ class TroubleshootingPageTest {
      * Captures the arguments of a warning or error: direct, with a variable level, or rate-limited. The placeholder
      * takes the names of all variables of the type {@code Logger}. Text that is built before the call stays unchecked.
      */
+    @SuppressWarnings("InlineFormatString") // The template is too long for its call.
     private static final String WARNING = "(?s)(?:\\b(?:%s|logger\\(\\)|class\\))\\s*\\.(?:warn|error)\\("
             + "|context\\.warn\\(|warnUnlessClosing\\(|warn\\(\\s*(?:RateLimitedLog\\.)?Kind\\.)(.*?\\);)\\s";
 

@@ -185,12 +185,14 @@ class UnknownFieldTest {
     void aCommandThatAnotherNodeHasAcceptedIsUnknownAndNotRefused() throws IOException {
         try (var cluster = TestCluster.of(3, UnknownFieldTest::oldShop)) {
             var accepted = new CompletableFuture<Order>();
-            cluster.restart(cluster.node(1), () -> newShop().withValidation(order -> {
-                if (order.discount() != null) {
-                    cluster.isolate(cluster.node(1)); // The client gets no result.
-                    accepted.complete(order);
-                }
-            }));
+            cluster.restart(
+                    cluster.node(1),
+                    () -> newShop().withValidation(order -> {
+                        if (order.discount() != null) {
+                            cluster.isolate(cluster.node(1)); // The client gets no result.
+                            accepted.complete(order);
+                        }
+                    }));
             NettyClientEndpoint endpoint = serve(cluster.startAll().node(1), 0);
             int port = endpoint.localAddress().getPort();
             try (PaxosClient client = clientOf(endpoint)) {

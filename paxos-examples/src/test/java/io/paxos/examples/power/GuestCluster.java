@@ -52,8 +52,9 @@ final class GuestCluster {
 
     void awaitInfo(List<Guest> some, String field, String value) {
         for (Guest guest : some) {
-            await(field + ":" + value + " on " + guest.id(), () -> guest.info(field)
-                    .equals(value));
+            await(
+                    field + ":" + value + " on " + guest.id(),
+                    () -> guest.info(field).equals(value));
         }
         report(idsOf(some) + " report " + field + ":" + value);
     }
@@ -79,8 +80,9 @@ final class GuestCluster {
      */
     void cut(List<Guest> victims, double survivingShare) throws IOException, InterruptedException {
         victims.forEach(victim -> victim.disk().stallAfter(random.nextInt(FURTHER_FLUSHES_MAX)));
-        poll(STALL_TIMEOUT, () -> victims.stream()
-                .allMatch(victim -> victim.disk().isStalled()));
+        poll(
+                STALL_TIMEOUT,
+                () -> victims.stream().allMatch(victim -> victim.disk().isStalled()));
         for (Guest victim : victims) {
             victim.halt();
         }

@@ -38,7 +38,7 @@ final class ClosedLoad {
 
     private void chain(Supplier<CompletableFuture<?>> call) {
         long startNanos = System.nanoTime();
-        var unused = call.get().whenComplete((result, thrown) -> {
+        var _ = call.get().whenComplete((result, thrown) -> {
             if (continuesAfter(startNanos, thrown)) {
                 chain(call);
             }

@@ -64,8 +64,10 @@ class InventoryTest {
             assertEquals("refused", change(cluster.leader(), -101));
             assertEquals("99 in stock", change(cluster.leader(), -1));
             cluster.startAll();
-            cluster.await("all logs are trimmed", () -> cluster.nodes().stream()
-                    .allMatch(node -> DetailedStatus.of(node.status()).floor() > 0));
+            cluster.await(
+                    "all logs are trimmed",
+                    () -> cluster.nodes().stream()
+                            .allMatch(node -> DetailedStatus.of(node.status()).floor() > 0));
 
             cluster.add();
 

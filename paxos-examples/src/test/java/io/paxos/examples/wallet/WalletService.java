@@ -33,7 +33,7 @@ final class WalletService {
         builder.whileLeading((host, group) -> leadership -> {
             do {
                 var fee = new Movement(Movement.ALL_ACCOUNTS, today.getAsLong());
-                var unused = Movement.CODECS.on(host.log(group)).executeAndWait(fee, Duration.ofSeconds(2));
+                var _ = Movement.CODECS.on(host.log(group)).executeAndWait(fee, Duration.ofSeconds(2));
             } while (isStillActiveAfter(interval, leadership));
             return () -> {};
         });

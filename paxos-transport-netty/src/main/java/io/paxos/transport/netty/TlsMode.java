@@ -3,8 +3,7 @@ package io.paxos.transport.netty;
 
 /**
  * Determines whether connections between members use TLS. A node needs no mode, unless you open its port on purpose or
- * change the kind of its credentials. See {@code docs/one-log/security.md}. For TLS, a runtime that {@code jlink} has
- * built from Java 17 needs the module {@code jdk.crypto.ec}.
+ * change the kind of its credentials. See {@code docs/one-log/security.md}.
  */
 public enum TlsMode {
     /** Uses plain TCP only. Any process that reaches the port can act as a member. */

@@ -47,7 +47,7 @@ final class LocalReadBenchmark {
         }
         AtomicLong writes = new AtomicLong();
         ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
-        var unused = writer.scheduleAtFixedRate(
+        var _ = writer.scheduleAtFixedRate(
                 () -> {
                     var unusedResult = CODECS.on(leader).submit("key" + writes.incrementAndGet() % WRITTEN_KEYS);
                 },
@@ -61,9 +61,10 @@ final class LocalReadBenchmark {
         measure("leased read of a written key", seconds, () -> query(reader, ReadLevel.LEASED, "key1"));
         measure("write", seconds, () -> CODECS.on(leader).submit("key1").join());
         RunningServers.of(reader).configuration().transport().close();
-        measure("write after the reader's end", 2, () -> CODECS.on(leader)
-                .submit("key1")
-                .join());
+        measure(
+                "write after the reader's end",
+                2,
+                () -> CODECS.on(leader).submit("key1").join());
         writer.shutdown();
         nodes.forEach(PaxosNode::close);
     }

@@ -69,8 +69,9 @@ class MemberSecretTest {
     void aReachablePortWithoutACredentialFailsTheStartAndCreatesNoDirectory() {
         NettyTransport transport = cluster.transportBuilder().bind("0.0.0.0", 0).build();
 
-        var refusal = assertThrows(InvalidSettingException.class, () -> cluster.nodeBuilder(1, transport)
-                .start());
+        var refusal = assertThrows(
+                InvalidSettingException.class,
+                () -> cluster.nodeBuilder(1, transport).start());
 
         assertEquals(
                 "secret: missing, and other machines can reach the member port on 0.0.0.0. Create one secret with"
@@ -92,9 +93,11 @@ class MemberSecretTest {
     @Test
     void theHealthShowsAPortThatASettingOpens() {
         for (TlsMode mode : TlsMode.values()) {
-            cluster.start(1, builder -> builder.bind("0.0.0.0", cluster.ports.get(1))
-                    .secret(secret)
-                    .tlsMode(mode));
+            cluster.start(
+                    1,
+                    builder -> builder.bind("0.0.0.0", cluster.ports.get(1))
+                            .secret(secret)
+                            .tlsMode(mode));
             assertEquals(
                     mode != TlsMode.REQUIRED, cluster.node(1).health().codes().contains("open_port"));
         }
@@ -146,7 +149,7 @@ class MemberSecretTest {
             cluster.start(3, closed);
 
             until("all have stored the mark", () -> SocketNodes.ALL.stream().allMatch(this::isMarked));
-            var unused = earlyStranger.getInputStream().readAllBytes(); // times out unless the node closes the socket
+            var _ = earlyStranger.getInputStream().readAllBytes(); // times out unless the node closes the socket
         }
         cluster.awaitConnected(SocketNodes.ALL);
         cluster.close();
@@ -220,8 +223,7 @@ class MemberSecretTest {
                 .remove(new NodeId(3))
                 .force();
 
-        var unused =
-                cluster.node(1).changeMembership(removal, SocketNodes.TIMEOUT).join();
+        var _ = cluster.node(1).changeMembership(removal, SocketNodes.TIMEOUT).join();
 
         until("the marks", () -> isMarked(1) && isMarked(2));
     }

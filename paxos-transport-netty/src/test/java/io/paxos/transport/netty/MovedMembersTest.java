@@ -51,8 +51,9 @@ class MovedMembersTest {
             until(id + " has stored the addresses", () -> hasStoredOthers(id));
             nodes.get(id).close();
             start(id, Ports.free());
-            until("all nodes reach and list the current addresses", () -> nodes.values().stream()
-                    .allMatch(node -> addresses.equals(reachedBy(node))));
+            until(
+                    "all nodes reach and list the current addresses",
+                    () -> nodes.values().stream().allMatch(node -> addresses.equals(reachedBy(node))));
         }
         nodes.get(VOTERS.get(0)).close();
         PaxosNode last = nodes.get(VOTERS.get(2));

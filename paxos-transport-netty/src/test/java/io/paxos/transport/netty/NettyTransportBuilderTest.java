@@ -69,8 +69,9 @@ class NettyTransportBuilderTest {
         });
         assertEquals(
                 "bind: missing; set bind, or include this node in the peers",
-                assertThrows(IllegalArgumentException.class, () -> NettyTransport.builder()
-                                .build())
+                assertThrows(
+                                IllegalArgumentException.class,
+                                () -> NettyTransport.builder().build())
                         .getMessage());
     }
 

@@ -116,6 +116,7 @@ final class SizeLimitsTest {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // A node is its identity.
     private void lead(int number) throws InterruptedException {
         PaxosNode node = nodes.get(number);
         await("n" + number + " leads", () -> {
@@ -188,7 +189,7 @@ final class SizeLimitsTest {
             hasVoted.compareAndSet(false, isVote);
             return isVote || hasVoted.get();
         };
-        var unused = nodes.get(1).execute(new byte[LARGE_BYTES]);
+        var _ = nodes.get(1).execute(new byte[LARGE_BYTES]);
         await("the vote", hasVoted::get);
         stop(1);
         stop(2);

@@ -89,11 +89,13 @@ final class SocketNodes implements AutoCloseable {
 
     /** Waits until the nodes reach each other, and each has committed a command. */
     void awaitConnected(List<Integer> numbers) {
-        until(numbers + " reach each other", () -> numbers.stream()
-                .allMatch(from -> numbers.stream().allMatch(to -> from.equals(to) || reaches(from, to))));
+        until(
+                numbers + " reach each other",
+                () -> numbers.stream()
+                        .allMatch(from -> numbers.stream().allMatch(to -> from.equals(to) || reaches(from, to))));
         for (int number : numbers) {
             node(number).awaitReady(TIMEOUT);
-            var unused = node(number).submitAndWait(new byte[] {1}, TIMEOUT);
+            var _ = node(number).submitAndWait(new byte[] {1}, TIMEOUT);
         }
     }
 

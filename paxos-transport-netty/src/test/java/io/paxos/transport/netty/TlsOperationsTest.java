@@ -129,9 +129,11 @@ class TlsOperationsTest {
             assertEquals(2, NettyExtensions.of(cluster.transport(id)).counters().connectionsOpened());
         }
         for (NodeId id : TlsCluster.NODES) {
-            until(id + " has no problem", () -> TransportExtensions.of(cluster.transport(id))
-                    .problems()
-                    .isEmpty());
+            until(
+                    id + " has no problem",
+                    () -> TransportExtensions.of(cluster.transport(id))
+                            .problems()
+                            .isEmpty());
         }
         cluster.node(N3).close();
         cluster.start(N3, TlsMode.REQUIRED);
@@ -177,9 +179,11 @@ class TlsOperationsTest {
         link(cluster.files.get(id).privateKey(), pair.privateKey());
         Optional<Instant> expiry = Optional.of(
                 TlsCredentials.load(pair.asSource(), InstantSource.system()).expiry());
-        until(id + " uses the new pair", () -> TransportExtensions.of(cluster.transport(id))
-                .certificateExpiry()
-                .equals(expiry));
+        until(
+                id + " uses the new pair",
+                () -> TransportExtensions.of(cluster.transport(id))
+                        .certificateExpiry()
+                        .equals(expiry));
     }
 
     private void trust(Path cas, TlsFiles visitor, boolean admitted) throws IOException {

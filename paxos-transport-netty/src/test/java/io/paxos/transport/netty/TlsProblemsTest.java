@@ -151,8 +151,10 @@ class TlsProblemsTest {
     }
 
     private static void awaitProblem(NettyTransport transport, String start) {
-        until(start, () -> TransportExtensions.of(transport).problems().stream()
-                .anyMatch(problem -> problem.startsWith(start)));
+        until(
+                start,
+                () -> TransportExtensions.of(transport).problems().stream()
+                        .anyMatch(problem -> problem.startsWith(start)));
     }
 
     private void awaitNoProblem() {

@@ -41,7 +41,7 @@ class ChangeExplorationTest {
         Set<Long> prefixes = new TreeSet<>();
         ReplicaModel model =
                 new ReplicaModel(membership(1, from), List.of(membership(2, to)), proposers, attempts, crashes, SLOTS) {
-                    /** With four nodes, only the change is announced. Its notice makes the nodes fetch slot 1. */
+                    // With four nodes, only the change is announced. Its notice makes the nodes fetch slot 1.
                     @Override
                     boolean deliversNoticeOf(long slot) {
                         return members() < 4 ? super.deliversNoticeOf(slot) : slot == 2;

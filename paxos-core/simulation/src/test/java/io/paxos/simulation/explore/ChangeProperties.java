@@ -50,10 +50,12 @@ final class ChangeProperties {
     static List<Property<ReplicaNode, ReplicaFact>> all(Membership first, List<MemberId> members) {
         ChangeProperties rules = new ChangeProperties(first, members);
         return List.of(
-                new Named("no proposal in a slot known as chosen", (nodes, facts) -> rules.of(facts)
-                        .inChosenSlot()),
-                new Named("a ballot ends when other voters govern", (nodes, facts) -> rules.of(facts)
-                        .outOfScope()),
+                new Named(
+                        "no proposal in a slot known as chosen",
+                        (nodes, facts) -> rules.of(facts).inChosenSlot()),
+                new Named(
+                        "a ballot ends when other voters govern",
+                        (nodes, facts) -> rules.of(facts).outOfScope()),
                 new Named("a completion waits until the old slots are stored", rules::earlyCompletion),
                 new Named("a witness is no copy of the state", rules::completionWithFewCopies));
     }

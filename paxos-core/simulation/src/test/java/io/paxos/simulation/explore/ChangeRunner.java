@@ -28,13 +28,12 @@ public final class ChangeRunner implements Function<String, String[]> {
 
     @Override
     public String[] apply(String plan) {
-        Model<?, ?, ?> model =
-                switch (plan) {
-                    case "witness stays" -> new WitnessModel(ChangePlan.WITNESS_STAYS, 2);
-                    case "witness joins" -> new WitnessModel(ChangePlan.WITNESS_JOINS, 0);
-                    case "witness leaves" -> new WitnessModel(ChangePlan.WITNESS_LEAVES, 1);
-                    default -> new CompletionModel(PLANS.get(plan));
-                };
+        Model<?, ?, ?> model = switch (plan) {
+            case "witness stays" -> new WitnessModel(ChangePlan.WITNESS_STAYS, 2);
+            case "witness joins" -> new WitnessModel(ChangePlan.WITNESS_JOINS, 0);
+            case "witness leaves" -> new WitnessModel(ChangePlan.WITNESS_LEAVES, 1);
+            default -> new CompletionModel(PLANS.get(plan));
+        };
         return ExplorationRunner.linesOf(new Explorer<>(model).run(Bounds.states(STATES_MAX)));
     }
 }

@@ -21,6 +21,7 @@ import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.model.MemberId;
 import io.paxos.simulation.explore.ChangePlan.Option;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -112,7 +113,7 @@ class CompletionModel extends ReplicaModel {
                 && !page.chosen().isEmpty()) {
             events.add(0, snapshotAfter(receiver.memberships, page.chosen()));
         }
-        return events;
+        return Collections.unmodifiableList(events);
     }
 
     private static Event snapshotAfter(MembershipHistory known, List<Proposal> chosen) {

@@ -46,30 +46,33 @@ record ReplicaDisk(
     }
 
     private ReplicaDisk with(DurableRecord record) {
-        if (record instanceof DurableRecord.Promised next) {
-            return new ReplicaDisk(next.ballot(), next.attempt(), floor, marked, votes, chosen, history);
-        } else if (record instanceof DurableRecord.Accepted accepted) {
-            Ballot ballot = accepted.proposal().ballot();
-            boolean raises = ballot.isAbove(promised);
-            return new ReplicaDisk(
-                    raises ? ballot : promised,
-                    raises ? 0 : attempt,
-                    floor,
-                    marked,
-                    plus(votes, accepted.proposal()),
-                    chosen,
-                    history);
-        } else if (record instanceof DurableRecord.Chosen fetched) {
-            return new ReplicaDisk(promised, attempt, floor, marked, votes, plus(chosen, fetched.proposal()), history);
-        } else if (record instanceof DurableRecord.KnownChosen mark) {
-            return new ReplicaDisk(promised, attempt, floor, mark.slot(), votes, chosen, history);
-        } else if (record instanceof DurableRecord.Trimmed trimmed) {
-            long slot = trimmed.floor();
-            return new ReplicaDisk(promised, attempt, slot, Math.max(marked, slot), votes, chosen, history);
-        } else if (record instanceof DurableRecord.MembershipUpdated updated) {
-            return new ReplicaDisk(promised, attempt, floor, marked, votes, chosen, updated.history());
-        }
-        throw new IllegalStateException("no place for " + record);
+        return switch (record) {
+            case DurableRecord.Promised next ->
+                new ReplicaDisk(next.ballot(), next.attempt(), floor, marked, votes, chosen, history);
+            case DurableRecord.Accepted accepted -> {
+                Ballot ballot = accepted.proposal().ballot();
+                boolean raises = ballot.isAbove(promised);
+                yield new ReplicaDisk(
+                        raises ? ballot : promised,
+                        raises ? 0 : attempt,
+                        floor,
+                        marked,
+                        plus(votes, accepted.proposal()),
+                        chosen,
+                        history);
+            }
+            case DurableRecord.Chosen fetched ->
+                new ReplicaDisk(promised, attempt, floor, marked, votes, plus(chosen, fetched.proposal()), history);
+            case DurableRecord.KnownChosen mark ->
+                new ReplicaDisk(promised, attempt, floor, mark.slot(), votes, chosen, history);
+            case DurableRecord.Trimmed trimmed -> {
+                long slot = trimmed.floor();
+                yield new ReplicaDisk(promised, attempt, slot, Math.max(marked, slot), votes, chosen, history);
+            }
+            case DurableRecord.MembershipUpdated updated ->
+                new ReplicaDisk(promised, attempt, floor, marked, votes, chosen, updated.history());
+            default -> throw new IllegalStateException("no place for " + record);
+        };
     }
 
     private static TreeMap<Long, Proposal> plus(TreeMap<Long, Proposal> old, Proposal proposal) {

@@ -284,24 +284,22 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
         Ballot promised = node.forced.promised();
         long known = crashes == 0 ? node.knownChosen : node.forced.marked();
         Message message = packet.message();
-        if (message instanceof Prepare prepare) {
-            return promised.isAbove(prepare.ballot());
-        } else if (message instanceof Accept accept) {
-            Proposal proposal = accept.proposal();
-            Proposal vote = node.forced.votes().get(proposal.slot());
-            return promised.isAbove(proposal.ballot())
-                    || proposal.slot() <= known
-                    || (vote != null && vote.ballot().equals(proposal.ballot()));
-        } else if (message instanceof Promise promise) {
-            return !promise.ballot().equals(node.stands) || node.role != ReplicaStatus.Role.PREPARING;
-        } else if (message instanceof Accepted accepted) {
-            return !accepted.ballot().equals(node.stands) || accepted.slots().last() <= node.knownChosen;
-        } else if (message instanceof ChosenNotice notice) {
-            return notice.slots().last() <= known;
-        } else if (message instanceof CatchUpPage page) {
-            return page.nonce() != node.fetches;
-        }
-        return false;
+        return switch (message) {
+            case Prepare prepare -> promised.isAbove(prepare.ballot());
+            case Accept accept -> {
+                Proposal proposal = accept.proposal();
+                Proposal vote = node.forced.votes().get(proposal.slot());
+                yield promised.isAbove(proposal.ballot())
+                        || proposal.slot() <= known
+                        || (vote != null && vote.ballot().equals(proposal.ballot()));
+            }
+            case Promise promise -> !promise.ballot().equals(node.stands) || node.role != ReplicaStatus.Role.PREPARING;
+            case Accepted accepted ->
+                !accepted.ballot().equals(node.stands) || accepted.slots().last() <= node.knownChosen;
+            case ChosenNotice notice -> notice.slots().last() <= known;
+            case CatchUpPage page -> page.nonce() != node.fetches;
+            default -> false;
+        };
     }
 
     /** Collects the effects of one move. */

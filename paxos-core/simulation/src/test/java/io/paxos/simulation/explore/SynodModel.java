@@ -232,24 +232,27 @@ public class SynodModel implements Model<SynodNode, Packet<SynodMessage>, SynodF
         Ballot ballot = message.ballot();
         Proposer proposer = node.member().proposer();
         Learner learner = node.member().learner();
-        if (message instanceof Prepare || message instanceof Accept) {
-            return !bounds.refusals() && node.forced().promised().isAbove(ballot);
-        } else if (message instanceof Promise) {
-            return !proposer.ballot().equals(ballot)
-                    || proposer.phase() != Phase.PREPARING
-                    || proposer.promised().contains(bounds.group().indexOf(packet.from()));
-        } else if (message instanceof Rejected rejected) {
-            Ballot known = Ballot.max(node.forced().promised(), proposer.highestSeen());
-            return bounds.crashes() == 0
-                    && !rejected.promised().isAbove(known)
-                    && (!proposer.ballot().equals(ballot) || proposer.phase() == Phase.IDLE);
-        } else if (message instanceof Accepted) {
-            boolean counted = learner.ballot().equals(ballot)
-                    && learner.votes().contains(bounds.group().indexOf(packet.from()));
-            return bounds.crashes() == 0
-                    && (learner.chosen() != null || learner.ballot().isAbove(ballot) || counted);
-        }
-        return bounds.crashes() == 0 && learner.chosen() != null;
+        return switch (message) {
+            case Prepare _, Accept _ ->
+                !bounds.refusals() && node.forced().promised().isAbove(ballot);
+            case Promise _ ->
+                !proposer.ballot().equals(ballot)
+                        || proposer.phase() != Phase.PREPARING
+                        || proposer.promised().contains(bounds.group().indexOf(packet.from()));
+            case Rejected rejected -> {
+                Ballot known = Ballot.max(node.forced().promised(), proposer.highestSeen());
+                yield bounds.crashes() == 0
+                        && !rejected.promised().isAbove(known)
+                        && (!proposer.ballot().equals(ballot) || proposer.phase() == Phase.IDLE);
+            }
+            case Accepted _ -> {
+                boolean counted = learner.ballot().equals(ballot)
+                        && learner.votes().contains(bounds.group().indexOf(packet.from()));
+                yield bounds.crashes() == 0
+                        && (learner.chosen() != null || learner.ballot().isAbove(ballot) || counted);
+            }
+            default -> bounds.crashes() == 0 && learner.chosen() != null;
+        };
     }
 
     @Override

@@ -17,21 +17,18 @@ final class SynodWording {
     private SynodWording() {}
 
     static String of(SynodMessage message) {
-        if (message instanceof Prepare prepare) {
-            return "Prepare(" + prepare.ballot() + ")";
-        } else if (message instanceof Promise promise) {
-            Vote vote = promise.vote();
-            return "Promise(" + promise.ballot() + ", " + (vote == null ? "no vote" : of(vote)) + ")";
-        } else if (message instanceof Accept accept) {
-            return "Accept(" + accept.ballot() + ", " + of(accept.value()) + ")";
-        } else if (message instanceof Accepted accepted) {
-            return "Accepted(" + accepted.ballot() + ", " + of(accepted.value()) + ")";
-        } else if (message instanceof Rejected rejected) {
-            return "Rejected(" + rejected.ballot() + ", promised " + rejected.promised() + ")";
-        } else if (message instanceof Chosen chosen) {
-            return "Chosen(" + chosen.ballot() + ", " + of(chosen.value()) + ")";
-        }
-        throw new IllegalStateException("no words for " + message);
+        return switch (message) {
+            case Prepare prepare -> "Prepare(" + prepare.ballot() + ")";
+            case Promise promise -> {
+                Vote vote = promise.vote();
+                yield "Promise(" + promise.ballot() + ", " + (vote == null ? "no vote" : of(vote)) + ")";
+            }
+            case Accept accept -> "Accept(" + accept.ballot() + ", " + of(accept.value()) + ")";
+            case Accepted accepted -> "Accepted(" + accepted.ballot() + ", " + of(accepted.value()) + ")";
+            case Rejected rejected -> "Rejected(" + rejected.ballot() + ", promised " + rejected.promised() + ")";
+            case Chosen chosen -> "Chosen(" + chosen.ballot() + ", " + of(chosen.value()) + ")";
+            default -> throw new IllegalStateException("no words for " + message);
+        };
     }
 
     static String of(Vote vote) {

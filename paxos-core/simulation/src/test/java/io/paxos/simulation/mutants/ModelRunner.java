@@ -16,7 +16,7 @@ final class ModelRunner implements BiFunction<Long, String, String[]> {
         FollowsModel model = new FollowsModel() {
             @Override
             public @Nullable String observe(TraceEvent event) {
-                var unused = super.observe(event);
+                var _ = super.observe(event);
                 return null;
             }
         };

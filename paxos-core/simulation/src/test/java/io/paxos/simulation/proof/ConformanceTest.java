@@ -50,7 +50,7 @@ class ConformanceTest {
     @Test
     void aViolationFailsTheSimulatedRun() {
         var model = new FollowsModel();
-        var unused = model.observe(new TraceEvent.RunBegan(0, Given.members(3), 1, null));
+        var _ = model.observe(new TraceEvent.RunBegan(0, Given.members(3), 1, null));
 
         String verdict = model.observe(new TraceEvent.Forced(0, A, List.of(new DurableRecord.Promised(BALLOT, 1))));
 

@@ -154,8 +154,9 @@ final class Interpretation {
         int alpha = founding.first.alpha();
         Map<String, Object> fixed = new HashMap<>(Map.of(
                 "blank", Disk.BLANK, "zero", 0L, "none", Ballot.NONE, "nothing", "no value", "founding", founding));
-        fixed.put("owns", binary((MemberId member, Ballot ballot) -> ballot.owner()
-                .equals(member)));
+        fixed.put(
+                "owns",
+                binary((MemberId member, Ballot ballot) -> ballot.owner().equals(member)));
         fixed.put("next", binary((Long slot, Long later) -> later == slot + 1));
         fixed.put("withinAlpha", binary((Long slot, Long later) -> later <= slot + alpha));
         fixed.put("counts", Function.identity());

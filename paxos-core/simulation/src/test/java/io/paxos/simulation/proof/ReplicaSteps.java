@@ -143,18 +143,17 @@ final class ReplicaSteps {
     }
 
     private void onOutput(Message message) {
-        if (message instanceof Message.Accept accept) {
-            propose(accept.proposal());
-        } else if (message instanceof Message.Promise promise) {
-            state.take("buildPage", self, run.pageOf(self, promise));
-        } else if (message instanceof Message.ChosenNotice notice) {
-            for (long slot = notice.slots().first(); slot <= notice.slots().last(); slot++) {
-                if (!state.holds("chosen", slot, notice.ballot())) {
-                    choose(slot, notice.ballot(), state.valueOf("proposal", slot, notice.ballot()));
+        switch (message) {
+            case Message.Accept accept -> propose(accept.proposal());
+            case Message.Promise promise -> state.take("buildPage", self, run.pageOf(self, promise));
+            case Message.ChosenNotice notice -> {
+                for (long slot = notice.slots().first(); slot <= notice.slots().last(); slot++) {
+                    if (!state.holds("chosen", slot, notice.ballot())) {
+                        choose(slot, notice.ballot(), state.valueOf("proposal", slot, notice.ballot()));
+                    }
                 }
             }
-        } else {
-            reads.onOutput(message);
+            default -> reads.onOutput(message);
         }
         chosenIn(message).forEach(this::chooseIfOwn);
     }

@@ -2,6 +2,7 @@
 package io.paxos.internal.base.health;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -105,6 +106,6 @@ public final class TaskHealth {
         if (seconds >= task.hangSeconds) {
             reasons.add(task.subject + " has hung for " + seconds + " s: " + task.consequence);
         }
-        return reasons;
+        return Collections.unmodifiableList(reasons);
     }
 }

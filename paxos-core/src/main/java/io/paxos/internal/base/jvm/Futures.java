@@ -24,7 +24,7 @@ public final class Futures {
     public static <F, T extends @Nullable Object> CompletableFuture<T> map(
             CompletableFuture<F> source, Function<F, T> conversion) {
         CompletableFuture<T> converted = CommandFuture.like(source);
-        var unused = source.whenComplete((value, failure) -> {
+        var _ = source.whenComplete((value, failure) -> {
             try {
                 if (failure == null) {
                     converted.complete(conversion.apply(value));

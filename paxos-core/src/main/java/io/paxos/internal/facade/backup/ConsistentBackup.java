@@ -101,19 +101,18 @@ public final class ConsistentBackup {
             return new BackupReport(port.written, List.copyOf(manifest.slots().keySet()), List.of());
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause();
-            if (cause instanceof HeapExhaustedException) {
-                throw new IOException(
-                        "wrote no backup: a consistent backup runs all groups at once, and the dormant"
-                                + " ones do not fit into the heap. Raise -Xmx, or take an ordinary backup",
-                        cause);
-            } else if (cause instanceof InterruptedException interrupted) {
-                throw interrupted;
-            } else if (cause instanceof RuntimeException unchecked) {
-                throw unchecked;
-            } else if (cause instanceof Error error) {
-                throw error;
+            switch (cause) {
+                case HeapExhaustedException _ ->
+                    throw new IOException(
+                            "wrote no backup: a consistent backup runs all groups at once, and the dormant"
+                                    + " ones do not fit into the heap. Raise -Xmx, or take an ordinary backup",
+                            cause);
+                case InterruptedException interrupted -> throw interrupted;
+                case RuntimeException unchecked -> throw unchecked;
+                case Error error -> throw error;
+                case IOException checked -> throw checked;
+                case null, default -> throw new IOException(cause);
             }
-            throw cause instanceof IOException checked ? checked : new IOException(cause);
         }
     }
 
@@ -172,7 +171,7 @@ public final class ConsistentBackup {
             written.clear();
             Attempt begun = new Attempt();
             attempt = begun;
-            var unused = BackgroundCall.start(
+            var _ = BackgroundCall.start(
                     "paxos-" + host.configuration.node() + "-backup-lease", () -> renewLeases(begun));
             return CompletableFuture.completedFuture(true);
         }
@@ -198,7 +197,7 @@ public final class ConsistentBackup {
             if (waking.size() < Math.min(WAKES_MAX, HeapUse.wokenStatesMax())) {
                 return;
             }
-            var unused = await(CompletableFuture.allOf(waking.toArray(CompletableFuture<?>[]::new)));
+            var _ = await(CompletableFuture.allOf(waking.toArray(CompletableFuture<?>[]::new)));
             waking.clear();
             if (HeapUse.isExhausted()) {
                 throw new HeapExhaustedException();

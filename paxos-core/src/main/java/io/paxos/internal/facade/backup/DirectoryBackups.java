@@ -127,7 +127,7 @@ public final class DirectoryBackups {
     private static void decodeExchange(byte[] tables) {
         ByteBuffer sections = ByteBuffer.wrap(tables);
         var unusedRange = GroupRange.readSection(sections);
-        var unused = ExchangeTables.readSection(sections, ExchangeLimits.STANDARD);
+        var _ = ExchangeTables.readSection(sections, ExchangeLimits.STANDARD);
     }
 
     /** Throws if a group cannot be restored from this directory, whose node may be running. */

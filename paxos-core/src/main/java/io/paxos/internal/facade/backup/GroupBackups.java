@@ -137,8 +137,8 @@ public final class GroupBackups {
             batch.add(group);
         }
         runtime.awaitWakes(batch);
-        batch.forEach(
-                group -> runtime.group(group).ifPresent(replica -> begun.put(group, NodeBackup.begin(replica.node()))));
+        batch.forEach(group ->
+                runtime.group(group).ifPresent(replica -> begun.put(group, NodeBackup.begin(replica.node()))));
     }
 
     private static boolean reachesMajority(HostRuntime<?> runtime, int group) {
@@ -222,7 +222,7 @@ public final class GroupBackups {
     private void writeAll(HostBackupWriter writer, Set<Integer> groups, GroupSource source)
             throws IOException, InterruptedException {
         try {
-            var unused = writer.writeAll(groups, new HostBackupWriter.GroupCopy() {
+            var _ = writer.writeAll(groups, new HostBackupWriter.GroupCopy() {
                 @Override
                 public boolean write(int group, Path file) throws IOException, InterruptedException {
                     BackupInfo info = source.copy(group, file);

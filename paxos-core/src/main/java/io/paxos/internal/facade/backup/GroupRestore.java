@@ -292,7 +292,7 @@ record GroupRestore(
     }
 
     private void awaitConfirmation(Founding founding) throws IOException, InterruptedException {
-        var unused = awaitGroup(known -> known.phase() != GroupRecord.Phase.RESTORING);
+        var _ = awaitGroup(known -> known.phase() != GroupRecord.Phase.RESTORING);
         if (!runsWith(host.placement().groups().get(group), founding)) {
             throw new IOException("the restore of group " + group + " is not confirmed; check the status, and repeat it"
                     + " if the group is still stopped");

@@ -121,7 +121,7 @@ public final class HostRestores {
     private List<Integer> createdGroups(RestoreSource source, BackupListener listener, Duration timeout)
             throws IOException, InterruptedException {
         host.prepareToBlock();
-        var unused = RunningNode.await(host.placementNode().read(ReadLevel.LINEARIZABLE, () -> true, timeout));
+        var _ = RunningNode.await(host.placementNode().read(ReadLevel.LINEARIZABLE, () -> true, timeout));
         Placement placement = host.placement();
         int replicas = Objects.requireNonNull(placement.settings()).replicas();
         BackupObserver observer = new ListenerObserver(listener);
@@ -165,7 +165,7 @@ public final class HostRestores {
             Collection<Integer> groups, RestoreSource source, BackupListener listener, Duration timeout)
             throws IOException, InterruptedException {
         host.prepareToBlock();
-        var unused = RunningNode.await(host.placementNode().read(ReadLevel.LINEARIZABLE, () -> true, timeout));
+        var _ = RunningNode.await(host.placementNode().read(ReadLevel.LINEARIZABLE, () -> true, timeout));
         if (isExchangeInUse()) {
             return true;
         }
@@ -214,7 +214,7 @@ public final class HostRestores {
                 || !host.placement().deletedGroups().containsAll(deleted)) {
             long revision = host.placement().revision();
             RunningNode.await(plans.submit(planner -> planner.restoreTenants(groups, deleted), timeout));
-            var unused = host.thread.await(() -> host.placement().revision() > revision, timeout.toMillis());
+            var _ = host.thread.await(() -> host.placement().revision() > revision, timeout.toMillis());
         }
     }
 
@@ -245,7 +245,7 @@ public final class HostRestores {
         if (!children.isEmpty()) {
             host.prepareToBlock();
             RunningNode.await(plans.submit(planner -> planner.restoreChildren(children), timeout));
-            var unused = host.thread.await(
+            var _ = host.thread.await(
                     () -> host.placement().groups().keySet().containsAll(children.keySet()), timeout.toMillis());
         }
     }

@@ -70,7 +70,7 @@ public record NodeBackup(RunningNode node, CompletableFuture<ReadResult<@Nullabl
     private String takeSnapshot(long slot) throws InterruptedException {
         try {
             if (awaitSnapshot() < slot) { // It has joined a snapshot that began before the confirmation.
-                var unused = awaitSnapshot();
+                var _ = awaitSnapshot();
             }
             return "";
         } catch (ExecutionException failed) {

@@ -107,7 +107,7 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
     /** Without a leader, the replica cannot get any further, so it only has to load its own log. */
     private boolean catchesUp(RunningNode node, Duration timeout) throws InterruptedException {
         CompletableFuture<?> read = node.catchUp();
-        var unused = host.thread.await(() -> read.isDone() || isLoadedWithoutLeader(node), timeout.toMillis());
+        var _ = host.thread.await(() -> read.isDone() || isLoadedWithoutLeader(node), timeout.toMillis());
         return (read.isDone() && !read.isCompletedExceptionally()) || isLoadedWithoutLeader(node);
     }
 
@@ -118,7 +118,7 @@ record OwnReplica(HostRuntime<?> host, int group, Path path) {
     private @Nullable String damage() {
         try {
             if (!DirectoryProbes.hasStore(path)) {
-                var unused = DirectoryBackups.copy(path, OutputStream.nullOutputStream(), new BackupListener() {});
+                var _ = DirectoryBackups.copy(path, OutputStream.nullOutputStream(), new BackupListener() {});
                 return null;
             }
             InspectedJournal log = InspectedJournal.of(path);

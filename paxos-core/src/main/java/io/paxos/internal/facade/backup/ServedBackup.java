@@ -129,7 +129,7 @@ public final class ServedBackup {
             lease.closePipe();
             ChunkPipe opened = new ChunkPipe();
             lease.pipe = opened;
-            var unused = BackgroundCall.start("paxos-" + node.node() + "-backup", () -> write(slot, opened));
+            var _ = BackgroundCall.start("paxos-" + node.node() + "-backup", () -> write(slot, opened));
         }
         return lease == null || lease.pipe == null
                 ? CompletableFuture.failedFuture(new IOException("the replica has restarted, or has ended the backup"))
@@ -143,7 +143,7 @@ public final class ServedBackup {
                 node.epochMicros() / 1_000,
                 false);
         try {
-            var unused = writer.endingAt(slot).writeToStream(out);
+            var _ = writer.endingAt(slot).writeToStream(out);
             out.finish();
         } catch (IOException | RuntimeException failed) {
             forgetSnapshot();

@@ -44,7 +44,7 @@ final class SurvivingPlacement {
         try {
             ClusterId cluster = new ClusterId(scratch.getFileName().toString());
             NodeId only = new NodeId(1);
-            var unused = DirectoryBackups.restoreAt(
+            var _ = DirectoryBackups.restoreAt(
                     WallClock.epochMicros(),
                     source,
                     scratch.resolve(COPY),

@@ -9,6 +9,7 @@ import io.paxos.internal.facade.host.ExchangeFigures.Totals;
 import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.facade.node.ScopedMetric;
 import io.paxos.internal.host.runtime.RelayThread;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,21 +70,35 @@ final class ExchangeMetrics {
         Supplier<Totals> totals = () -> now.get().totals();
         return List.of(
                 gauge(prefix + "locks", "Locks of transactions", () -> now.get().locks()),
-                seconds(prefix + "lock.age", "Age of the oldest lock", () -> now.get()
-                        .lockAgeMillis()),
-                gauge(prefix + "transactions.open", "Open transactions", () -> now.get()
-                        .openTransactions()),
-                counter(prefix + "transactions.committed", "Committed transactions", () -> totals.get()
-                        .committed()),
-                counter(prefix + "transactions.aborted", "Attempts aborted by a refusal or a lock", () -> totals.get()
-                        .aborted()),
-                gauge(prefix + "outbox.messages", "Unconfirmed messages", () -> now.get()
-                        .messages()),
-                seconds(prefix + "outbox.age", "Age of the oldest message", () -> now.get()
-                        .messageAgeMillis()),
+                seconds(
+                        prefix + "lock.age",
+                        "Age of the oldest lock",
+                        () -> now.get().lockAgeMillis()),
+                gauge(
+                        prefix + "transactions.open",
+                        "Open transactions",
+                        () -> now.get().openTransactions()),
+                counter(
+                        prefix + "transactions.committed",
+                        "Committed transactions",
+                        () -> totals.get().committed()),
+                counter(
+                        prefix + "transactions.aborted",
+                        "Attempts aborted by a refusal or a lock",
+                        () -> totals.get().aborted()),
+                gauge(
+                        prefix + "outbox.messages",
+                        "Unconfirmed messages",
+                        () -> now.get().messages()),
+                seconds(
+                        prefix + "outbox.age",
+                        "Age of the oldest message",
+                        () -> now.get().messageAgeMillis()),
                 gauge(prefix + "outbox.full", "Full outboxes", () -> now.get().fullOutboxes()),
-                counter(prefix + "messages.dropped", "Refused and dropped messages", () -> totals.get()
-                        .dropped()));
+                counter(
+                        prefix + "messages.dropped",
+                        "Refused and dropped messages",
+                        () -> totals.get().dropped()));
     }
 
     /** The sums add up the increases of the replicas, so that a total never decreases when a replica leaves. */
@@ -114,6 +129,6 @@ final class ExchangeMetrics {
         }
         figures = next;
         dueMillis = RelayThread.nowMillis() + REUSE_MILLIS;
-        return next;
+        return Collections.unmodifiableMap(next);
     }
 }

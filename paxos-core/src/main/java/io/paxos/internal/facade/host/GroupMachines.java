@@ -124,8 +124,9 @@ public final class GroupMachines<M extends StateMachine> implements RelayMachine
     public int release() {
         try {
             if (release < 0) {
-                release = Math.max(0, tasks.call(MonitoredTask.ROUTING, () -> findOrCreate()
-                        .release()));
+                release = Math.max(
+                        0,
+                        tasks.call(MonitoredTask.ROUTING, () -> findOrCreate().release()));
             }
             return release;
         } catch (Throwable thrown) {

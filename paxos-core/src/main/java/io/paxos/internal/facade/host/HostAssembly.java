@@ -266,7 +266,7 @@ final class HostAssembly<M extends StateMachine> implements HostPlatform<NodeHan
 
     @Override
     public void onStarted(NodeHandle<M> replica) {
-        var unused = replica.runtime().observeStatus(new StatusObserver() {
+        var _ = replica.runtime().observeStatus(new StatusObserver() {
             @Override
             public void onStatus(DriverStatus status) {
                 core.agent().onStatus(replica.number());
@@ -302,7 +302,7 @@ final class HostAssembly<M extends StateMachine> implements HostPlatform<NodeHan
 
     @Override
     public void confirmPlacement(Consumer<Boolean> result) {
-        var unused = placementNode
+        var _ = placementNode
                 .read(ReadLevel.LINEARIZABLE, () -> true)
                 .whenComplete((state, thrown) -> result.accept(thrown == null));
     }

@@ -82,11 +82,18 @@ public final class HostMetricSet {
                         "paxos.clock.problem",
                         NodeMetricSet.CLOCK_PROBLEM,
                         () -> !runtime.core.commitClock().problems().isEmpty()),
-                flag("paxos.witness.problem", NodeMetricSet.WITNESS_PROBLEM, () -> runtime.replicas().stream()
-                        .anyMatch(replica ->
-                                !replica.node().runtime().witnessProblems().isEmpty())),
-                gauge("paxos.groups.hosted", "Replicas that run on this host", () -> runtime.replicas()
-                        .size()),
+                flag(
+                        "paxos.witness.problem",
+                        NodeMetricSet.WITNESS_PROBLEM,
+                        () -> runtime.replicas().stream()
+                                .anyMatch(replica -> !replica.node()
+                                        .runtime()
+                                        .witnessProblems()
+                                        .isEmpty())),
+                gauge(
+                        "paxos.groups.hosted",
+                        "Replicas that run on this host",
+                        () -> runtime.replicas().size()),
                 gauge("paxos.groups.led", "Groups that this host leads", () -> (double) runtime.groups().stream()
                         .filter(group -> group.node().leader().equals(Optional.of(host.node())))
                         .count()),
@@ -94,9 +101,10 @@ public final class HostMetricSet {
                         "paxos.groups.dormant",
                         "Replicas that are closed until their next use",
                         () -> runtime.core.dormant().groups().size()),
-                gauge("paxos.groups.awake", "Replicas that do not sleep", () -> runtime.core
-                        .ticks()
-                        .awakeReplicas()),
+                gauge(
+                        "paxos.groups.awake",
+                        "Replicas that do not sleep",
+                        () -> runtime.core.ticks().awakeReplicas()),
                 flag(
                         "paxos.hostlog.paused",
                         "1 if the host log cannot be written, so that each group forces alone",
@@ -106,8 +114,10 @@ public final class HostMetricSet {
                         "Commands in flight through this host's logs of groups",
                         runtime.relay::openCommands),
                 gauge("paxos.relay.reads", "Open reads through this host's logs of groups", runtime.relay::openCalls),
-                gauge("paxos.groups.failed", "Replicas that have failed on this host", () -> runtime.problems()
-                        .size()),
+                gauge(
+                        "paxos.groups.failed",
+                        "Replicas that have failed on this host",
+                        () -> runtime.problems().size()),
                 gauge(
                         "paxos.groups.moving",
                         "Groups of the whole cluster that are moving",
@@ -148,7 +158,7 @@ public final class HostMetricSet {
         HostMetricSet metrics = new HostMetricSet(host);
         runtime.setStartListener(metrics::add);
         runtime.replicas().forEach(metrics::add);
-        var unused = runtime.placementNode().observe(new NodeTimings() {
+        var _ = runtime.placementNode().observe(new NodeTimings() {
             @Override
             public void sampled(NodeCounts ofPlacement) {
                 metrics.onTick(ofPlacement.uptimeNanos());
@@ -161,7 +171,7 @@ public final class HostMetricSet {
         RunningNode node = group.node();
         if (replicas.putIfAbsent(node, new ReplicaMetrics(group.number(), node)) == null) {
             HostCounts.Share share = counts.add(node);
-            var unused = node.observe(new ReplicaTimings(share));
+            var _ = node.observe(new ReplicaTimings(share));
             node.runtime().runAtEnd(() -> {
                 replicas.remove(node);
                 share.retire();
@@ -215,8 +225,11 @@ public final class HostMetricSet {
             return runtime.replicas();
         }
         List<NodeHandle<?>> running = new ArrayList<>();
-        runtime.placement().groups().headMap(end).keySet().forEach(number -> runtime.replica(number)
-                .ifPresent(running::add));
+        runtime.placement()
+                .groups()
+                .headMap(end)
+                .keySet()
+                .forEach(number -> runtime.replica(number).ifPresent(running::add));
         return running;
     }
 
@@ -259,7 +272,7 @@ public final class HostMetricSet {
         if (nowNanos - sampleNanos >= SAMPLE_INTERVAL_NANOS && !observers.isEmpty() && !isSampling.getAndSet(true)) {
             sampleNanos = nowNanos;
             try {
-                var unused = runtime.thread.runInBackground(this::sample);
+                var _ = runtime.thread.runInBackground(this::sample);
             } catch (RejectedExecutionException ignored) {
                 // The host is stopping.
             }
@@ -307,8 +320,10 @@ public final class HostMetricSet {
         }
 
         ScopedMetric readiness() {
-            return flag("paxos.group.ready", "1 if the replica serves commands", () -> node.status()
-                    .isReady());
+            return flag(
+                    "paxos.group.ready",
+                    "1 if the replica serves commands",
+                    () -> node.status().isReady());
         }
 
         Listing listing() {
@@ -325,9 +340,10 @@ public final class HostMetricSet {
                         "paxos.group.first.hashslot",
                         "The first hash slot that the replica serves",
                         () -> node.keys.served().first()));
-                tagged.add(gauge("paxos.group.hashslots", "Hash slots that the replica serves", () -> node.keys
-                        .served()
-                        .count()));
+                tagged.add(gauge(
+                        "paxos.group.hashslots",
+                        "Hash slots that the replica serves",
+                        () -> node.keys.served().count()));
             }
             for (ScopedMetric metric : current) {
                 if (metric.scope() == ScopedMetric.Scope.HOST) {

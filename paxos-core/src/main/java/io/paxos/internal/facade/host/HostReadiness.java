@@ -10,6 +10,7 @@ import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -102,7 +103,7 @@ public final class HostReadiness {
         if (hasLoaded && !(serves(host.placementNode()) && needsOnlyPlacement())) {
             obstacles.add(0, ProblemCode.NOT_SERVING.problem("no group can serve commands on this host"));
         }
-        return obstacles;
+        return Collections.unmodifiableList(obstacles);
     }
 
     /** These keep the host from being ready only while no running replica serves. */

@@ -107,7 +107,7 @@ final class HostUpkeep<M extends StateMachine> implements AgentThread.Host {
                 .map(NodeRuntime::transferBeforeClose)
                 .toArray(CompletableFuture<?>[]::new));
         try {
-            var unused = host.thread.await(
+            var _ = host.thread.await(
                     transfers::isDone, host.configuration.agentSettings().electionTimeoutMillis());
         } catch (InterruptedException ignored) {
             // The shutdown must continue, and an interrupt would close its files.

@@ -353,7 +353,7 @@ public final class LocalHost<M extends StateMachine> implements PaxosHost<M>, St
             if (await(() -> runtime().end() == null && runtime().readiness.isReady(), timeout)) {
                 long electionsMillis = READY_ELECTIONS_MAX
                         * runtime().configuration.agentSettings().electionTimeoutMillis();
-                var unused = runtime()
+                var _ = runtime()
                         .thread
                         .await(runtime().readiness::servesAllCommands, Math.min(electionsMillis, timeout.toMillis()));
                 return;

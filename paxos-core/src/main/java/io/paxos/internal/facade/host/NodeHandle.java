@@ -117,7 +117,7 @@ public record NodeHandle<M extends StateMachine>(
 
     @Override
     public void transferLeadership(NodeId target) {
-        var unused = runtime().transferLeadership(target); // The agent sees the result in the status.
+        var _ = runtime().transferLeadership(target); // The agent sees the result in the status.
     }
 
     @Override
@@ -147,7 +147,7 @@ public record NodeHandle<M extends StateMachine>(
 
     @Override
     public void requestSnapshot() {
-        var unused = node.snapshot(); // The health reports a failure.
+        var _ = node.snapshot(); // The health reports a failure.
     }
 
     @Override

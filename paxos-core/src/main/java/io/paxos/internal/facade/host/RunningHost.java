@@ -111,11 +111,12 @@ public final class RunningHost<M extends StateMachine> implements RunningServer 
     /** Callers of single groups overtake the wake, and the replica may close again soon after its snapshot. */
     private CompletableFuture<Long> snapshotOf(int number) {
         runtime.core.dormant().hold(number);
-        CompletableFuture<Long> slot = afterStart(number, Optional.empty()).thenCompose(replica -> replica.orElseThrow(
-                        () -> new IllegalStateException("group " + number + " does not run"))
-                .node()
-                .snapshot());
-        var unused = slot.whenComplete((taken, failed) -> runtime.core.dormant().release(number));
+        CompletableFuture<Long> slot = afterStart(number, Optional.empty())
+                .thenCompose(replica -> replica.orElseThrow(
+                                () -> new IllegalStateException("group " + number + " does not run"))
+                        .node()
+                        .snapshot());
+        var _ = slot.whenComplete((taken, failed) -> runtime.core.dormant().release(number));
         return slot;
     }
 

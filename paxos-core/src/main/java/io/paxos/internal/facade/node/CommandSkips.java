@@ -25,7 +25,7 @@ public final class CommandSkips {
         }
         long timeoutMillis = Timeouts.millisOf(node.configuration().submitTimeout());
         CompletableFuture<@Nullable Void> skipped = new CompletableFuture<>();
-        var unused = node.runtime()
+        var _ = node.runtime()
                 .changes()
                 .<SkipRequest.Outcome>request((driver, completion) ->
                         driver.failures().skip(new SkipRequest(position, checksum, scope, timeoutMillis, completion)))

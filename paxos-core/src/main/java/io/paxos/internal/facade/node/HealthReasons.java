@@ -22,6 +22,7 @@ import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -141,7 +142,7 @@ public final class HealthReasons {
             reasons.add(ProblemCode.VOTE_LOST.problem(voter + " has lost its vote, because it runs on a new directory:"
                     + " let it run with join, and then run `" + command + " replace " + voter + "`"));
         }
-        return reasons;
+        return Collections.unmodifiableList(reasons);
     }
 
     private static String describeDamage(DetailedStatus status) {

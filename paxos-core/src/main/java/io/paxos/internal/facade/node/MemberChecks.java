@@ -12,6 +12,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,7 +44,7 @@ public record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) 
             mistakes.add(
                     "the transport has no address for " + missing + ". Add each member as a peer of the transport");
         }
-        return mistakes;
+        return Collections.unmodifiableList(mistakes);
     }
 
     private List<NodeId> nodesWithoutAddress(FoundingPlan effectivePlan) {
@@ -58,7 +59,7 @@ public record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) 
         }
         needed.remove(self);
         needed.removeAll(nodesWithAddress.get());
-        return needed;
+        return Collections.unmodifiableList(needed);
     }
 
     /**

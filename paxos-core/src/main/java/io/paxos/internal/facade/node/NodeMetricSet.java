@@ -147,16 +147,22 @@ public final class NodeMetricSet {
         NodeRuntime runtime = node.runtime();
         return List.of(
                 flag("paxos.live", "1 if the node runs", () -> node.health().isLive()),
-                flag("paxos.ready", "1 if a command is likely to succeed", () -> node.health()
-                        .isReady()),
-                gauge("paxos.health.reasons", HEALTH_REASONS, () -> node.health()
-                        .reasons()
-                        .size()),
-                flag("paxos.clock.problem", CLOCK_PROBLEM, () -> !runtime.commitClock()
-                        .problems()
-                        .isEmpty()),
-                flag("paxos.witness.problem", WITNESS_PROBLEM, () -> !runtime.witnessProblems()
-                        .isEmpty()));
+                flag(
+                        "paxos.ready",
+                        "1 if a command is likely to succeed",
+                        () -> node.health().isReady()),
+                gauge(
+                        "paxos.health.reasons",
+                        HEALTH_REASONS,
+                        () -> node.health().reasons().size()),
+                flag(
+                        "paxos.clock.problem",
+                        CLOCK_PROBLEM,
+                        () -> !runtime.commitClock().problems().isEmpty()),
+                flag(
+                        "paxos.witness.problem",
+                        WITNESS_PROBLEM,
+                        () -> !runtime.witnessProblems().isEmpty()));
     }
 
     private List<ScopedMetric> problemMetrics() {
@@ -187,8 +193,10 @@ public final class NodeMetricSet {
                         "Comparisons in which the node differed from a majority of the voters",
                         () -> status().divergences()),
                 counter("paxos.skips", "Failed commands that the cluster has skipped", node.runtime()::skips),
-                counter("paxos.elections", "Elections whose winner the node has learned", () -> node.counts()
-                        .elections()),
+                counter(
+                        "paxos.elections",
+                        "Elections whose winner the node has learned",
+                        () -> node.counts().elections()),
                 seconds(
                         "paxos.apply.stalled",
                         "Time for which the state machine has not returned",
@@ -269,10 +277,14 @@ public final class NodeMetricSet {
                         .withTag("outcome", "refused"),
                 counter("paxos.commands", description, () -> node.counts().commandsUnknown())
                         .withTag("outcome", "unknown"),
-                counter("paxos.commands.applied", "Applied commands of all nodes", () -> node.counts()
-                        .commandsApplied()),
-                gauge("paxos.commands.pending", "Commands that wait for an outcome", () -> node.counts()
-                        .commandsWaiting()),
+                counter(
+                        "paxos.commands.applied",
+                        "Applied commands of all nodes",
+                        () -> node.counts().commandsApplied()),
+                gauge(
+                        "paxos.commands.pending",
+                        "Commands that wait for an outcome",
+                        () -> node.counts().commandsWaiting()),
                 gauge("paxos.sessions", "Open sessions", () -> node.gateway.sessionCount()));
     }
 
@@ -288,8 +300,10 @@ public final class NodeMetricSet {
 
     private List<ScopedMetric> memberMetrics(List<NodeId> members) {
         List<ScopedMetric> metrics = new ArrayList<>();
-        metrics.add(gauge("paxos.membership.version", "Version of the membership", () -> membership()
-                .version()));
+        metrics.add(gauge(
+                "paxos.membership.version",
+                "Version of the membership",
+                () -> membership().version()));
         metrics.add(seconds(
                 "paxos.join.delay", "Delay that the leader adds to writes for a new voter", this::joinDelayMillis));
         for (NodeId id : members) {
@@ -306,11 +320,14 @@ public final class NodeMetricSet {
     }
 
     private ScopedMetric memberGauge(String name, String description, NodeId id, Function<MemberStatus, Number> value) {
-        return gauge(name, description, () -> membership()
-                        .member(id)
-                        .map(value)
-                        .orElse(Double.NaN)
-                        .doubleValue())
+        return gauge(
+                        name,
+                        description,
+                        () -> membership()
+                                .member(id)
+                                .map(value)
+                                .orElse(Double.NaN)
+                                .doubleValue())
                 .withTag("member", id);
     }
 

@@ -61,8 +61,10 @@ public final class NodeProbes implements ServerProbes {
         if (members != null && !members.history().isComplete()) {
             return CompletableFuture.completedFuture(List.of("a change of the members is not complete"));
         }
-        return node.runtime().surveyVoters().thenApply(voters -> voters.stream()
-                .map(voter -> "the voter " + voter + " is connected, but could not take over: see its health")
-                .toList());
+        return node.runtime()
+                .surveyVoters()
+                .thenApply(voters -> voters.stream()
+                        .map(voter -> "the voter " + voter + " is connected, but could not take over: see its health")
+                        .toList());
     }
 }

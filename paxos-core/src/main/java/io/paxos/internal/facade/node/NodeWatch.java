@@ -126,7 +126,7 @@ public final class NodeWatch extends WatchDelivery<ReadResult<byte[]>> implement
             paused = true;
         }
         LocalRead<byte[]> read = new LocalRead<>(query, 0, outcomeMapper);
-        var unused = read.future.whenComplete(this::onRead);
+        var _ = read.future.whenComplete(this::onRead);
         ReadTask.Kind kind = answered ? ReadTask.Kind.LOCAL : ReadTask.Kind.LINEARIZABLE;
         runtime.read(new ReadTask(kind, 0, 0, READ_TIMEOUT_MILLIS, read), false);
     }

@@ -70,15 +70,14 @@ final class QueryBatch implements ReadTask.Reader {
     @Override
     public void answered(long slot, long ageMillis) {
         for (int i = 0; i < answers.length; i++) {
-            if (answers[i] instanceof byte[] result) {
-                receiver.answered(i, result, slot, ageMillis);
-            } else if (answers[i] == null) {
-                receiver.refused(i, ReadRefusal.OVERLOADED, ANSWERS_TOO_LARGE);
-            } else if (answers[i] instanceof KeyMovedException moved) {
-                ReadRefusal refusal = moved.isTransient() ? ReadRefusal.KEY_PAUSED : ReadRefusal.KEY_MOVED;
-                receiver.refused(i, refusal, String.valueOf(moved.getMessage()));
-            } else {
-                receiver.refused(i, ReadRefusal.THREW, String.valueOf(answers[i]));
+            switch (answers[i]) {
+                case byte[] result -> receiver.answered(i, result, slot, ageMillis);
+                case KeyMovedException moved -> {
+                    ReadRefusal refusal = moved.isTransient() ? ReadRefusal.KEY_PAUSED : ReadRefusal.KEY_MOVED;
+                    receiver.refused(i, refusal, String.valueOf(moved.getMessage()));
+                }
+                case null -> receiver.refused(i, ReadRefusal.OVERLOADED, ANSWERS_TOO_LARGE);
+                default -> receiver.refused(i, ReadRefusal.THREW, String.valueOf(answers[i]));
             }
         }
     }

@@ -7,6 +7,7 @@ import io.paxos.internal.model.GroupName;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 
 /** Reports the nodes in a setting that the cluster does not have. They may join later, so they prevent no start. */
@@ -27,7 +28,7 @@ public final class UnknownNodes {
         List<NodeId> preferred =
                 configuration.settings().options().preferredLeaders().order();
         reasons.addAll(describe("preferredLeaders or --preferred-leaders", preferred, members));
-        return reasons;
+        return Collections.unmodifiableList(reasons);
     }
 
     public static List<String> ofLocalReaders(List<NodeId> readers, Collection<NodeId> members) {

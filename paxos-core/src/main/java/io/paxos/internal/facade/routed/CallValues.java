@@ -64,16 +64,12 @@ public final class CallValues {
     /** Sends the failure of a call from the replica. */
     static void refuse(Throwable thrown, CallResponse<?> response) {
         String text = String.valueOf(thrown.getMessage());
-        if (thrown instanceof LogTrimmedException trimmed && !response.isQuery()) {
-            response.refuseAsTrimmed(trimmed.first());
-        } else if (thrown instanceof KeyMovedException moved) {
-            response.refuseAsMoved(text, moved.isTransient());
-        } else if (thrown instanceof ReadAtTimeException refused) {
-            response.refuseAtTime(refused.reason(), text);
-        } else if (thrown instanceof PaxosException || thrown instanceof CancellationException) {
-            response.reply().unavailable(text);
-        } else {
-            response.refuse(thrown);
+        switch (thrown) {
+            case LogTrimmedException trimmed when !response.isQuery() -> response.refuseAsTrimmed(trimmed.first());
+            case KeyMovedException moved -> response.refuseAsMoved(text, moved.isTransient());
+            case ReadAtTimeException refused -> response.refuseAtTime(refused.reason(), text);
+            case PaxosException _, CancellationException _ -> response.reply().unavailable(text);
+            default -> response.refuse(thrown);
         }
     }
 

@@ -40,14 +40,18 @@ record ExchangeReport(long slot, List<HeldLock> locks, List<ListedTransaction> t
         ExchangeStatus status = Objects.requireNonNullElse(exchange.status(), UNUSED);
         long nowMillis = exchange.presentTimeMillis();
         out.putLong(slot);
-        out.putList(status.locks(), lock -> out.putInt(lock.owner().coordinator())
-                .putPosition(lock.owner().position())
-                .putList(lock.hashSlots(), out::putInt)
-                .putLong(Math.max(0, nowMillis - lock.sinceMillis())));
-        out.putList(status.transactions().open(), open -> out.putPosition(open.id())
-                .putConstant(open.step().isFirst() ? ExchangeCommand.Step.PREPARE : open.step())
-                .putLong(Math.max(0, nowMillis - open.sinceMillis()))
-                .putList(open.awaitedGroups(), out::putInt));
+        out.putList(
+                status.locks(),
+                lock -> out.putInt(lock.owner().coordinator())
+                        .putPosition(lock.owner().position())
+                        .putList(lock.hashSlots(), out::putInt)
+                        .putLong(Math.max(0, nowMillis - lock.sinceMillis())));
+        out.putList(
+                status.transactions().open(),
+                open -> out.putPosition(open.id())
+                        .putConstant(open.step().isFirst() ? ExchangeCommand.Step.PREPARE : open.step())
+                        .putLong(Math.max(0, nowMillis - open.sinceMillis()))
+                        .putList(open.awaitedGroups(), out::putInt));
         ExchangeStatus.Messages outbox = status.messages();
         out.putInt(outbox.count()).putLong(exchange.ageMillisOf(outbox.oldest()));
         out.putBoolean(outbox.isFull()).putBoolean(outbox.isHeld());

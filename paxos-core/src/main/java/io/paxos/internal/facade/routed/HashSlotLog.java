@@ -72,7 +72,7 @@ public final class HashSlotLog extends RoutedLog {
             ReadLevel level, byte[] query, long deadlineMillis, CompletableFuture<ReadResult<byte[]>> answer) {
         Duration left = Duration.ofMillis(Math.max(1, deadlineMillis - RelayThread.nowMillis()));
         CompletableFuture<ReadResult<byte[]>> call = owner().query(level, query, left);
-        var unused = answer.whenComplete((result, thrown) -> call.cancel(false));
+        var _ = answer.whenComplete((result, thrown) -> call.cancel(false));
         var unusedToo = call.whenComplete((result, thrown) -> {
             if (thrown == null) {
                 answer.complete(result);

@@ -299,7 +299,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
         AllowedRange.require("release", release, 1, Integer.MAX_VALUE);
         long deadlineMillis = RelayThread.nowMillis() + Timeouts.millisOf(timeout);
         CompletableFuture<Void> done = new CompletableFuture<>(); // A derived future would wrap failures.
-        var unused = groupNumbers()
+        var _ = groupNumbers()
                 .thenCompose(groups -> confirmIn(groups, ReplicaCall.confirmRelease(release, true), deadlineMillis)
                         .thenCompose(
                                 none -> confirmIn(groups, ReplicaCall.confirmRelease(release, false), deadlineMillis)))
@@ -356,7 +356,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
                     }
                 }));
         execute(() -> host.core.relay().call(relayed, advanceTo(nowMillis)));
-        var unused = answer.whenComplete((value, thrown) -> {
+        var _ = answer.whenComplete((value, thrown) -> {
             if (isOpen.getAndSet(false)) {
                 releaseCall(to, request);
                 execute(() -> host.core.relay().cancel(relayed));
@@ -381,22 +381,21 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
 
     private <T> void complete(
             CompletableFuture<T> answer, ReplicaCall<T> call, Destination to, RelayCall.@Nullable Result result) {
-        if (result == null) {
-            answer.completeExceptionally(new OverloadedException(HeapBudget.RESULTS.describeRefusal()));
-        } else if (result instanceof RelayCall.Answered answered) {
-            try {
-                answer.complete(call.decode(answered, CallValues::exceptionOf));
-            } catch (RuntimeException refusal) {
-                answer.completeExceptionally(refusal);
+        switch (result) {
+            case RelayCall.Answered answered -> {
+                try {
+                    answer.complete(call.decode(answered, CallValues::exceptionOf));
+                } catch (RuntimeException refusal) {
+                    answer.completeExceptionally(refusal);
+                }
             }
-        } else if (result instanceof RelayCall.Unanswered unanswered) {
-            answer.completeExceptionally(new ReadTimedOutException(unanswered.reason()));
-        } else if (result instanceof RelayCall.OtherLog other) {
-            answer.completeExceptionally(new OtherLogException(to.founding, other.actual()));
-        } else if (result instanceof RelayCall.NoGroup none) {
-            answer.completeExceptionally(new ReadRefusedException(none.reason()));
-        } else {
-            answer.completeExceptionally(stopException());
+            case RelayCall.Unanswered unanswered ->
+                answer.completeExceptionally(new ReadTimedOutException(unanswered.reason()));
+            case RelayCall.OtherLog other ->
+                answer.completeExceptionally(new OtherLogException(to.founding, other.actual()));
+            case RelayCall.NoGroup none -> answer.completeExceptionally(new ReadRefusedException(none.reason()));
+            case null -> answer.completeExceptionally(new OverloadedException(HeapBudget.RESULTS.describeRefusal()));
+            default -> answer.completeExceptionally(stopException());
         }
     }
 

@@ -70,7 +70,7 @@ public record JointReadPort(
 
     /** The second callback also receives an exception of the first one, so that the run always ends. */
     private static <V> void passOn(CompletableFuture<V> call, Consumer<V> onDone, Consumer<Throwable> onFailed) {
-        var unused = call.thenAccept(onDone).exceptionally(thrown -> {
+        var _ = call.thenAccept(onDone).exceptionally(thrown -> {
             onFailed.accept(thrown);
             return null;
         });

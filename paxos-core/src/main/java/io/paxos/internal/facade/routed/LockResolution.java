@@ -25,7 +25,7 @@ public record LockResolution(HostRelay relay, int group, int coordinator, Durati
                     + " groups that they wait for answer; start or restore those");
         }
         CompletableFuture<Integer> count = new CompletableFuture<>(); // A derived future would wrap failures.
-        var unused = relay.log(group)
+        var _ = relay.log(group)
                 .call(FoundingId.NONE, NodeId.NONE, ExchangeReport.callTo(group), timeout)
                 .whenComplete((report, thrown) -> {
                     if (thrown != null) {

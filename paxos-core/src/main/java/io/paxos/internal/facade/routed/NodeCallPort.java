@@ -131,7 +131,7 @@ record NodeCallPort(RunningNode node) implements CallServer.Port {
                 answer.complete(result);
             }
         });
-        var unused = watch.ended()
+        var _ = watch.ended()
                 .whenComplete((none, thrown) -> answer.completeExceptionally(
                         thrown == null ? new NodeClosedException("its replica has stopped") : thrown));
         Runnable cancelTimer = RetryTimer.schedule(waitMillis, RetryTimer.TIMER, () -> {
@@ -152,7 +152,7 @@ record NodeCallPort(RunningNode node) implements CallServer.Port {
     private Runnable confirmRelease(int release, boolean isTrial, Duration timeout, Reply reply) {
         var response = new CallResponse<String>(reply, (refusal, out) -> out.putText(refusal), false);
         CompletableFuture<Void> call = ReleaseConfirmation.start(node, release, isTrial, timeout);
-        var unused = call.whenComplete((none, thrown) -> {
+        var _ = call.whenComplete((none, thrown) -> {
             if (thrown == null || thrown instanceof InvalidCommandException) {
                 response.answer(thrown == null ? "" : String.valueOf(thrown.getMessage()));
             } else {
@@ -168,7 +168,7 @@ record NodeCallPort(RunningNode node) implements CallServer.Port {
 
     /** Returns the action that cancels the call. */
     private static <V, T> Runnable respond(CompletableFuture<V> call, Function<V, T> form, CallResponse<T> response) {
-        var unused = call.whenComplete((value, thrown) -> {
+        var _ = call.whenComplete((value, thrown) -> {
             if (thrown == null) {
                 response.answer(form.apply(value));
             } else {

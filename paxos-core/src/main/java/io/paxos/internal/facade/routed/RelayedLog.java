@@ -209,7 +209,7 @@ public final class RelayedLog extends RoutedLog {
     public void awaitReady(Duration timeout) {
         CallbackDispatcher.beforeBlocking();
         try {
-            var unused = RunningNode.await(call(FoundingId.NONE, NodeId.NONE, ReplicaCall.end(), timeout));
+            var _ = RunningNode.await(call(FoundingId.NONE, NodeId.NONE, ReplicaCall.end(), timeout));
         } catch (ReadTimedOutException | OverloadedException unanswered) {
             throw new NoLeaderException("not ready within " + timeout + ": " + unanswered.getMessage());
         } catch (InterruptedException interrupted) {
@@ -225,9 +225,10 @@ public final class RelayedLog extends RoutedLog {
         if (known == null || log == null) {
             return Optional.empty();
         }
-        return relay.host.group(group).map(own -> own.node().leader()).orElseGet(() -> Optional.of(
-                        log.leader().owner().node())
-                .filter(known.voters()::contains));
+        return relay.host
+                .group(group)
+                .map(own -> own.node().leader())
+                .orElseGet(() -> Optional.of(log.leader().owner().node()).filter(known.voters()::contains));
     }
 
     /** Returns whether this host's replica knows a leader. Without one, returns whether it reaches a voter. */

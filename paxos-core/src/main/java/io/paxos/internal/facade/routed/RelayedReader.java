@@ -120,7 +120,7 @@ final class RelayedReader implements LogReader {
     /** Continues after the step. The end of the result cancels it. A derived future would wrap failures. */
     private static <T> void then(
             CompletableFuture<T> step, CompletableFuture<?> result, Consumer<T> next, Consumer<Throwable> onFailure) {
-        var unused = step.whenComplete((value, thrown) -> {
+        var _ = step.whenComplete((value, thrown) -> {
             if (thrown != null) {
                 onFailure.accept(thrown);
             } else if (!result.isDone()) {
@@ -168,7 +168,7 @@ final class RelayedReader implements LogReader {
         }
 
         void cancelWith(Runnable cancel) {
-            var unused = future.whenComplete((value, thrown) -> run(cancel, CALLER));
+            var _ = future.whenComplete((value, thrown) -> run(cancel, CALLER));
         }
     }
 
@@ -248,7 +248,7 @@ final class RelayedReader implements LogReader {
         public <T> Runnable call(
                 NodeId host, ReplicaCall<T> call, Consumer<T> onAnswer, Consumer<Throwable> onFailure) {
             CompletableFuture<T> answer = log.call(boundLog(), host, call, log.defaultTimeout);
-            var unused = answer.whenComplete((value, thrown) ->
+            var _ = answer.whenComplete((value, thrown) ->
                     run(thrown == null ? () -> onAnswer.accept(value) : () -> onFailure.accept(thrown), CALLER));
             return () -> answer.cancel(false);
         }

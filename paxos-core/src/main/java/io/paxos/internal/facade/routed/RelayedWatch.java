@@ -81,7 +81,7 @@ final class RelayedWatch extends WatchDelivery<ReadResult<byte[]>> implements Wa
         CompletableFuture<ReadResult<byte[]>> answer =
                 log.call(FoundingId.NONE, NodeId.NONE, call.map(CallValues::resultOf), log.defaultTimeout);
         openCall = answer;
-        var unused = answer.whenComplete(this::onAnswer);
+        var _ = answer.whenComplete(this::onAnswer);
         if (isClosed()) { // A concurrent close may have missed this call.
             answer.cancel(false);
         }

@@ -181,7 +181,7 @@ public final class Coordinator {
     /** Records how the wait of the own part has ended. A refused part has no lock that an abort would release. */
     synchronized void onOwnVote(Position id, TransactionReply vote) {
         Step step = Objects.requireNonNull(open.get(id)).step();
-        var unused = onAnswer(ExchangeCommand.OWN_GROUP, new Answer(id, step, vote));
+        var _ = onAnswer(ExchangeCommand.OWN_GROUP, new Answer(id, step, vote));
     }
 
     /** Records the answer of a group. If that aborts the transaction, returns the abort of the own part. */

@@ -79,38 +79,48 @@ public final class ExchangeCodec {
 
     public static byte[] encode(ExchangeCommand command) {
         FieldBuffer out = FieldBuffer.empty();
-        if (command instanceof Submission submission) {
-            writeSubmission(submission, out.putByte(submission.mayDelegate() ? DELEGATING_SUBMISSION : SUBMISSION));
-        } else if (command instanceof Requests all) {
-            writeSender(all.coordinator(), out.putByte(REQUESTS)).putPosition(all.oldestOpen());
-            out.putList(all.requests(), request -> writeRequest(request, out));
-        } else if (command instanceof Replies replies) {
-            out.putByte(REPLIES).putInt(replies.participant()).putList(replies.answers(), answer -> answer.reply()
-                    .writeTo(out.putPosition(answer.transaction()).putConstant(answer.step())));
-        } else if (command instanceof Delivery delivery) {
-            out.putByte(delivery.pressure() == 0 ? DELIVERY : PRESSING_DELIVERY);
-            writeRoute(delivery.route(), writeSender(delivery.sender(), out));
-            out.putList(delivery.messages(), message -> message.writeTo(out));
-            if (delivery.pressure() > 0) {
-                out.putLong(delivery.pressure());
+        switch (command) {
+            case Submission submission ->
+                writeSubmission(submission, out.putByte(submission.mayDelegate() ? DELEGATING_SUBMISSION : SUBMISSION));
+            case Requests all -> {
+                writeSender(all.coordinator(), out.putByte(REQUESTS)).putPosition(all.oldestOpen());
+                out.putList(all.requests(), request -> writeRequest(request, out));
             }
-        } else if (command instanceof Receipt receipt) {
-            writeRoute(receipt.route(), out.putByte(RECEIPT));
-            out.putPosition(receipt.last());
-        } else if (command instanceof Lookup lookup) {
-            out.putByte(LOOKUP).putInt(lookup.group()).putConstant(lookup.existence());
-            out.putPosition(lookup.last());
-        } else if (command instanceof Unlock unlock) {
-            out.putByte(UNLOCK).putInt(unlock.coordinator()).putBoolean(unlock.releasesOutbox());
-        } else if (command instanceof Pause pause && !pause.hashSlots().isEmpty()) {
-            out.putByte(KEYED_PAUSE).putInt(pause.millis()).putList(pause.hashSlots(), out::putInt);
-        } else if (command instanceof Advance) {
-            out.putByte(ADVANCE);
-        } else if (command instanceof NarrowHold hold) {
-            out.putByte(NARROW_HOLD).putInt(hold.child().code());
-            out.putList(hold.targets(), target -> out.putInt(target.code()));
-        } else {
-            out.putByte(PAUSE).putInt(((Pause) command).millis());
+            case Replies replies ->
+                out.putByte(REPLIES)
+                        .putInt(replies.participant())
+                        .putList(
+                                replies.answers(),
+                                answer -> answer.reply()
+                                        .writeTo(out.putPosition(answer.transaction())
+                                                .putConstant(answer.step())));
+            case Delivery delivery -> {
+                out.putByte(delivery.pressure() == 0 ? DELIVERY : PRESSING_DELIVERY);
+                writeRoute(delivery.route(), writeSender(delivery.sender(), out));
+                out.putList(delivery.messages(), message -> message.writeTo(out));
+                if (delivery.pressure() > 0) {
+                    out.putLong(delivery.pressure());
+                }
+            }
+            case Receipt receipt -> {
+                writeRoute(receipt.route(), out.putByte(RECEIPT));
+                out.putPosition(receipt.last());
+            }
+            case Lookup lookup -> {
+                out.putByte(LOOKUP).putInt(lookup.group()).putConstant(lookup.existence());
+                out.putPosition(lookup.last());
+            }
+            case Unlock unlock ->
+                out.putByte(UNLOCK).putInt(unlock.coordinator()).putBoolean(unlock.releasesOutbox());
+            case Pause pause
+            when !pause.hashSlots().isEmpty() ->
+                out.putByte(KEYED_PAUSE).putInt(pause.millis()).putList(pause.hashSlots(), out::putInt);
+            case Advance _ -> out.putByte(ADVANCE);
+            case NarrowHold hold -> {
+                out.putByte(NARROW_HOLD).putInt(hold.child().code());
+                out.putList(hold.targets(), target -> out.putInt(target.code()));
+            }
+            default -> out.putByte(PAUSE).putInt(((Pause) command).millis());
         }
         return out.toArray();
     }
@@ -201,8 +211,9 @@ public final class ExchangeCodec {
     }
 
     static void writePositions(SortedMap<Sender, Position> positions, FieldBuffer out) {
-        out.putList(List.copyOf(positions.entrySet()), each -> writeSender(each.getKey(), out)
-                .putPosition(each.getValue()));
+        out.putList(
+                List.copyOf(positions.entrySet()),
+                each -> writeSender(each.getKey(), out).putPosition(each.getValue()));
     }
 
     static void readPositions(FieldBuffer in, SortedMap<Sender, Position> positions) {

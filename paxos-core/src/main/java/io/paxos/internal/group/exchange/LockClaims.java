@@ -60,10 +60,12 @@ final class LockClaims {
     }
 
     void writeTo(FieldBuffer out) {
-        out.putList(entries, each -> out.putLong(each.token)
-                .putLong(each.bornMillis)
-                .putLong(each.untilMillis)
-                .putList(each.hashSlots, out::putInt));
+        out.putList(
+                entries,
+                each -> out.putLong(each.token)
+                        .putLong(each.bornMillis)
+                        .putLong(each.untilMillis)
+                        .putList(each.hashSlots, out::putInt));
     }
 
     void readFrom(FieldBuffer in) {

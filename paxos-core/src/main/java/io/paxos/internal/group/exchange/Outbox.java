@@ -10,6 +10,7 @@ import io.paxos.internal.group.exchange.ExchangeCommand.NarrowHold;
 import io.paxos.internal.group.exchange.ExchangeCommand.Route;
 import io.paxos.model.Position;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -264,7 +265,7 @@ public final class Outbox {
                 next.add(message);
             }
         }
-        return next;
+        return Collections.unmodifiableList(next);
     }
 
     private boolean mayLeave(Envelope message) {

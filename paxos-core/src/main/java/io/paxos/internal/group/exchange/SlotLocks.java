@@ -235,19 +235,24 @@ public final class SlotLocks {
             lock.owner.writeTo(out);
             out.putList(lock.hashSlots, out::putInt).putLong(lock.slot).putLong(lock.sinceMillis);
         });
-        out.putList(List.copyOf(reservations.entrySet()), each -> out.putInt(each.getKey())
-                .putLong(each.getValue().untilMillis)
-                .putLong(each.getValue().graceMillis));
+        out.putList(
+                List.copyOf(reservations.entrySet()),
+                each -> out.putInt(each.getKey())
+                        .putLong(each.getValue().untilMillis)
+                        .putLong(each.getValue().graceMillis));
         out.putLong(pausedUntilMillis);
     }
 
     /** Writes the fields that version 2 adds. */
     synchronized void writeVersion2To(FieldBuffer out) {
         for (Lock lock : all()) {
-            out.putOptional(lock.inputs, inputs -> out.putInt(inputs.agreedRelease())
-                    .putOptional(inputs.times(), times -> out.putLong(times.commitMicros()))
-                    .putOptional(inputs.origin(), origin -> out.putPosition(origin.position())
-                            .putSession(origin.session())));
+            out.putOptional(
+                    lock.inputs,
+                    inputs -> out.putInt(inputs.agreedRelease())
+                            .putOptional(inputs.times(), times -> out.putLong(times.commitMicros()))
+                            .putOptional(
+                                    inputs.origin(),
+                                    origin -> out.putPosition(origin.position()).putSession(origin.session())));
         }
         out.putList(pauses.entrySet(), each -> out.putInt(each.getKey()).putLong(each.getValue()));
     }

@@ -153,25 +153,27 @@ public final class TransactionRun {
     }
 
     private void onSubmitted(CommandOutcome outcome) {
-        if (outcome instanceof CommandOutcome.Applied applied) {
-            TransactionReply reply = TransactionReply.decode(applied.result());
-            if (reply.status() == Status.PENDING) {
-                await(applied.position());
-            } else {
-                onReply(reply);
+        switch (outcome) {
+            case CommandOutcome.Applied applied -> {
+                TransactionReply reply = TransactionReply.decode(applied.result());
+                if (reply.status() == Status.PENDING) {
+                    await(applied.position());
+                } else {
+                    onReply(reply);
+                }
             }
-        } else if (outcome instanceof CommandOutcome.Refused refused) {
-            onRefused(refused);
-        } else if (outcome instanceof CommandOutcome.Unknown unknown) {
-            resumption = () -> port.query(
-                    coordinator,
-                    new OutcomeQuery(
-                            unknown.session(), unknown.boot(), unknown.sequence(), deadlineMillis, this::onResult));
-            completion.accept(new TransactionOutcome.Unknown(unknown.detail()));
-        } else if (outcome instanceof CommandOutcome.ResultGone gone && gone.position() != null) {
-            await(gone.position());
-        } else {
-            endAsUnknowable(outcome instanceof CommandOutcome.Failed failed ? failed.reason() : "its result is gone");
+            case CommandOutcome.Refused refused -> onRefused(refused);
+            case CommandOutcome.Unknown unknown -> {
+                resumption = () -> port.query(
+                        coordinator,
+                        new OutcomeQuery(
+                                unknown.session(), unknown.boot(), unknown.sequence(), deadlineMillis, this::onResult));
+                completion.accept(new TransactionOutcome.Unknown(unknown.detail()));
+            }
+            case CommandOutcome.ResultGone gone when gone.position() != null -> await(gone.position());
+            default ->
+                endAsUnknowable(
+                        outcome instanceof CommandOutcome.Failed failed ? failed.reason() : "its result is gone");
         }
     }
 
@@ -236,14 +238,13 @@ public final class TransactionRun {
     }
 
     private void onRefused(CommandOutcome.Refused refused) {
-        Reason reason =
-                switch (refused.reason()) {
-                    case INVALID -> Reason.INVALID;
-                    case TOO_LARGE -> Reason.TOO_LARGE;
-                    case OVERLOADED -> Reason.OVERLOADED;
-                    case CLOSED -> Reason.CLOSED;
-                    case NO_LEADER, SESSION_EXPIRED, LOST -> Reason.UNAVAILABLE;
-                };
+        Reason reason = switch (refused.reason()) {
+            case INVALID -> Reason.INVALID;
+            case TOO_LARGE -> Reason.TOO_LARGE;
+            case OVERLOADED -> Reason.OVERLOADED;
+            case CLOSED -> Reason.CLOSED;
+            case NO_LEADER, SESSION_EXPIRED, LOST -> Reason.UNAVAILABLE;
+        };
         refuse(reason, refused.detail());
     }
 

@@ -5,6 +5,7 @@ import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ public final class AbandonedHoldWarnings {
                     }
                 }));
         previous = placement;
-        return warnings;
+        return Collections.unmodifiableList(warnings);
     }
 
     private static Map<NodeId, List<String>> abandonedIn(@Nullable GroupRecord group) {

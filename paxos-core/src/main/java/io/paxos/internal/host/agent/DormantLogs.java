@@ -5,6 +5,7 @@ import io.paxos.internal.node.driver.read.LogAccount;
 import io.paxos.internal.node.driver.read.VolumeLimits;
 import io.paxos.internal.node.work.VolumeShare;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -113,7 +114,7 @@ final class DormantLogs {
             }
         }
         publishSurplus();
-        return selected;
+        return Collections.unmodifiableList(selected);
     }
 
     private long wantedBytes(long nowMillis) {

@@ -35,7 +35,7 @@ public record DormantNotes(List<Note> notes) {
     public record Note(int group, Incarnation incarnation, long knownChosen, long ageMillis, LogAccount log) {
         public Note {
             AllowedRange.require("group", group, 1, Integer.MAX_VALUE);
-            var unused = new Message.PrefixAge(knownChosen, ageMillis); // A peer must be able to receive it.
+            var _ = new Message.PrefixAge(knownChosen, ageMillis); // A peer must be able to receive it.
         }
 
         Claim claim() {

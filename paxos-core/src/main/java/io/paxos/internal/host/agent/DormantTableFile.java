@@ -44,7 +44,7 @@ final class DormantTableFile {
     /** Replaces the table. If the disk refuses the new one, this method deletes the old one. Blocks. */
     void store(long boot, List<DormantTable.Row> rows) {
         if (!tryWrite(new DormantTable(boot, clockMillis(), rows))) {
-            var unused = tryWrite(DormantTable.EMPTY);
+            var _ = tryWrite(DormantTable.EMPTY);
         }
     }
 

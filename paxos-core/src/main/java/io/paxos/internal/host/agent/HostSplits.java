@@ -154,7 +154,7 @@ final class HostSplits {
         if (attempts != null
                 && !(isCancelled
                         && placement.groupsWanted() > placement.owners().size())) {
-            var unused = ports.runInBackground(() -> {
+            var _ = ports.runInBackground(() -> {
                 attempts.reset();
                 return true;
             });
@@ -163,7 +163,7 @@ final class HostSplits {
 
     private void release(@Nullable Fork fork) {
         if (fork != null) {
-            var unused = ports.runInBackground(() -> {
+            var _ = ports.runInBackground(() -> {
                 fork.content().release();
                 return true;
             });

@@ -35,7 +35,7 @@ public class PlacementMachine {
     }
 
     public void validate(byte[] command) {
-        var unused = PlacementCodec.decodeCommand(command);
+        var _ = PlacementCodec.decodeCommand(command);
     }
 
     public byte[] apply(Entry entry) {

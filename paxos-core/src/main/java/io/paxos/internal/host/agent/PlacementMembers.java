@@ -13,6 +13,7 @@ import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.model.NodeId;
 import io.paxos.model.QuorumSystem;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -81,7 +82,7 @@ public final class PlacementMembers {
                 changes.add(placement.isServing(wiped) ? 0 : changes.size(), unchanged.replace(wiped));
             }
         }
-        return changes;
+        return Collections.unmodifiableList(changes);
     }
 
     /** A leaving voter is demoted, not removed. So its directory can vote again if its drain is cancelled. */
@@ -117,7 +118,7 @@ public final class PlacementMembers {
                 }
             }
         }
-        return changes;
+        return Collections.unmodifiableList(changes);
     }
 
     /** Returns the learners that can get a vote, those in the rarest zones first. */

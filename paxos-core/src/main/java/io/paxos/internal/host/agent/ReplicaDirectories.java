@@ -213,7 +213,7 @@ public record ReplicaDirectories(HostStorage storage, HostJournals journals, Clu
     @Nullable
     IOException failureOf(ReplicaDirectory directory) {
         try {
-            var unused = journals.sharing().register(storage.directory(directory.name()));
+            var _ = journals.sharing().register(storage.directory(directory.name()));
             return null;
         } catch (IOException unreadable) {
             return unreadable;

@@ -108,12 +108,11 @@ final class RequestLane {
                 && refused.reason() == CommandOutcome.Reason.INVALID
                 && !courier.ports.placement().groups().containsKey(participant);
         if (isMissing) {
-            Status status =
-                    switch (step) {
-                        case PREPARE, LOCK -> Status.INVALID;
-                        case COMMIT -> Status.BROKEN;
-                        case DECIDE, ABORT -> Status.FORGOTTEN;
-                    };
+            Status status = switch (step) {
+                case PREPARE, LOCK -> Status.INVALID;
+                case COMMIT -> Status.BROKEN;
+                case DECIDE, ABORT -> Status.FORGOTTEN;
+            };
             return TransactionReply.of(status, group + " does not exist");
         }
         return step.isFirst() && !(outcome instanceof CommandOutcome.ResultGone)

@@ -106,15 +106,14 @@ public final class BackgroundBudget {
     }
 
     private int freeBeside(int taken, Work work) {
-        int free =
-                switch (work) {
-                    case REQUESTED_START -> 2 * size - taken;
-                    case START -> size - taken;
-                    case TRANSFER -> Math.max(1, size / 2) - taken;
-                    case WAKE -> Math.min(2 * size - taken, wakesMax - wakes());
-                    case WAKE_FOR_PEER -> Math.min(2 * size - taken, 2 * wakesMax - wakes());
-                    case CLOSE -> Math.min(2 * size - taken, wakesMax - count(Work.CLOSE));
-                };
+        int free = switch (work) {
+            case REQUESTED_START -> 2 * size - taken;
+            case START -> size - taken;
+            case TRANSFER -> Math.max(1, size / 2) - taken;
+            case WAKE -> Math.min(2 * size - taken, wakesMax - wakes());
+            case WAKE_FOR_PEER -> Math.min(2 * size - taken, 2 * wakesMax - wakes());
+            case CLOSE -> Math.min(2 * size - taken, wakesMax - count(Work.CLOSE));
+        };
         return Math.max(0, free);
     }
 

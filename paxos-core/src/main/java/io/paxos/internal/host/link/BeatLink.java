@@ -6,6 +6,7 @@ import io.paxos.internal.message.Message.Beat;
 import io.paxos.internal.protocol.HostView;
 import io.paxos.internal.protocol.Timing;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -131,7 +132,7 @@ final class BeatLink {
             var sent = new Beat.Count(process, ++sentBeat, page.lastChange());
             beats.add(new Beat(sent, received, own.isCrowded(), own.isLagging(), page.afterChange(), page.claims()));
         } while (outgoing.hasUnsent() && state == State.ALIVE && beats.size() < BEATS_PER_ROUND_MAX);
-        return beats;
+        return Collections.unmodifiableList(beats);
     }
 
     State state() {

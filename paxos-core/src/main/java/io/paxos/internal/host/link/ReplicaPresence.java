@@ -118,12 +118,11 @@ public final class ReplicaPresence implements NodeTicks {
     }
 
     private void queue(ElectionNeed need, boolean isRequested) {
-        Rank rank =
-                switch (need) {
-                    case NONE, RUNNING -> null;
-                    case WAITING -> isRequested ? Rank.REQUESTED : Rank.ORDINARY;
-                    case WAITING_WITHOUT_QUORUM -> Rank.WITHOUT_QUORUM;
-                };
+        Rank rank = switch (need) {
+            case NONE, RUNNING -> null;
+            case WAITING -> isRequested ? Rank.REQUESTED : Rank.ORDINARY;
+            case WAITING_WITHOUT_QUORUM -> Rank.WITHOUT_QUORUM;
+        };
         if (holdsPermit ? need != ElectionNeed.RUNNING : rank != queuedAs) {
             budget.release(onPermit);
             hasNewPermit = false;

@@ -94,34 +94,42 @@ public final class PlacementCodec {
     }
 
     private static void write(Report report, FieldBuffer out) {
-        if (report instanceof Report.Formatted formatted) {
-            putAssignment(out.putByte(FORMATTED), formatted.assignment());
-            out.putLong(formatted.incarnation().bits()).putFounding(formatted.foundingId());
-        } else if (report instanceof Report.Settled settled) {
-            out.putByte(SETTLED).putInt(settled.group()).putFounding(settled.founding());
-            out.putMembership(settled.membership());
-        } else if (report instanceof Report.Leads leads) {
-            out.putByte(LEADS).putInt(leads.group()).putFounding(leads.founding());
-            putBallot(out, leads.ballot());
-        } else if (report instanceof Report.Kept kept) {
-            putAssignment(out.putByte(KEPT), kept.assignment());
-        } else if (report instanceof Report.Restored restored) {
-            putAssignment(out.putByte(RESTORED), restored.assignment());
-            putFounding(out, restored.founding());
-        } else if (report instanceof Report.Replaced replaced) {
-            out.putByte(REPLACED).putNode(replaced.host()).putLong(replaced.order());
-        } else if (report instanceof Report.Holds held) {
-            putAssignment(out.putByte(HOLDS), held.assignment());
-            putHolds(out.putLong(held.incarnation().bits()), held.holds());
-        } else if (report instanceof Report.Forked forked) {
-            putAssignment(out.putByte(FORKED), forked.assignment());
-            out.putLong(forked.incarnation().bits()).putLong(forked.slot());
-        } else if (report instanceof Report.SplitFailed failed) {
-            putAssignment(out.putByte(SPLIT_FAILED), failed.assignment());
-            out.putText(failed.reason()).putBoolean(failed.isTransient());
-        } else {
-            Report.Advertised advertised = (Report.Advertised) report;
-            putServices(out.putByte(ADVERTISED).putNode(advertised.host()), advertised.services());
+        switch (report) {
+            case Report.Formatted formatted -> {
+                putAssignment(out.putByte(FORMATTED), formatted.assignment());
+                out.putLong(formatted.incarnation().bits()).putFounding(formatted.foundingId());
+            }
+            case Report.Settled settled -> {
+                out.putByte(SETTLED).putInt(settled.group()).putFounding(settled.founding());
+                out.putMembership(settled.membership());
+            }
+            case Report.Leads leads -> {
+                out.putByte(LEADS).putInt(leads.group()).putFounding(leads.founding());
+                putBallot(out, leads.ballot());
+            }
+            case Report.Kept kept -> putAssignment(out.putByte(KEPT), kept.assignment());
+            case Report.Restored restored -> {
+                putAssignment(out.putByte(RESTORED), restored.assignment());
+                putFounding(out, restored.founding());
+            }
+            case Report.Replaced replaced ->
+                out.putByte(REPLACED).putNode(replaced.host()).putLong(replaced.order());
+            case Report.Holds held -> {
+                putAssignment(out.putByte(HOLDS), held.assignment());
+                putHolds(out.putLong(held.incarnation().bits()), held.holds());
+            }
+            case Report.Forked forked -> {
+                putAssignment(out.putByte(FORKED), forked.assignment());
+                out.putLong(forked.incarnation().bits()).putLong(forked.slot());
+            }
+            case Report.SplitFailed failed -> {
+                putAssignment(out.putByte(SPLIT_FAILED), failed.assignment());
+                out.putText(failed.reason()).putBoolean(failed.isTransient());
+            }
+            default -> {
+                Report.Advertised advertised = (Report.Advertised) report;
+                putServices(out.putByte(ADVERTISED).putNode(advertised.host()), advertised.services());
+            }
         }
     }
 

@@ -111,8 +111,9 @@ public final class PlacementFields {
         putFounding(out, log.founding());
         out.putMembership(log.settled());
         putBallot(out, log.leader());
-        out.putList(log.abandonedHolds().entrySet(), host -> out.putNode(host.getKey())
-                .putList(host.getValue(), out::putText));
+        out.putList(
+                log.abandonedHolds().entrySet(),
+                host -> out.putNode(host.getKey()).putList(host.getValue(), out::putText));
     }
 
     static GroupRecord.Log getLog(FieldBuffer in) {

@@ -286,8 +286,9 @@ public final class PlacementPlanner {
         List<GroupRecord> owners = placement.owners();
         return owners.size() >= groupsWanted || isSplitting()
                 ? null
-                : Collections.max(owners, Comparator.comparingInt(group -> group.hashSlots()
-                        .count()));
+                : Collections.max(
+                        owners,
+                        Comparator.comparingInt(group -> group.hashSlots().count()));
     }
 
     private boolean isSplitting() {

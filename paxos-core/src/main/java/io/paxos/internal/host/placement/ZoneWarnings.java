@@ -4,6 +4,7 @@ package io.paxos.internal.host.placement;
 import io.paxos.internal.model.GroupName;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +46,7 @@ public final class ZoneWarnings {
             warnings.add("hosts " + unknown + " have no zone, so each counts as a zone of its own; set it with"
                     + " host add --zone");
         }
-        return warnings;
+        return Collections.unmodifiableList(warnings);
     }
 
     /** Plans compare zones exactly, as earlier releases do. A second spelling would hide that a zone has a majority. */

@@ -175,8 +175,9 @@ public final class Relay {
             if (ranges == null || placement.revision() != revision) {
                 revision = placement.revision();
                 ranges = new KeyRanges<>(
-                        placement.groups().values(), group -> group.hashSlots().first(), group -> group.hashSlots()
-                                .count());
+                        placement.groups().values(),
+                        group -> group.hashSlots().first(),
+                        group -> group.hashSlots().count());
             }
             GroupRecord owner = ranges.ownerOf(hashSlot);
             return owner == null ? 0 : owner.number();

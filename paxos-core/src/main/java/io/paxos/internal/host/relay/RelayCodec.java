@@ -48,17 +48,16 @@ final class RelayCodec {
     static byte[] encode(RelayMessage message) {
         FieldBuffer out = FieldBuffer.empty();
         out.putByte(KINDS.indexOf(message.getClass()) + 1).putLong(message.id());
-        if (message instanceof Join join) {
-            out.putInt(join.group()).putFounding(join.founding());
-        } else if (message instanceof Attach attach) {
-            out.putSession(attach.session());
-        } else if (message instanceof Submit submit) {
-            out.putList(submit.commands(), out::putCommand).putList(submit.requiredReleases(), out::putInt);
-        } else if (message instanceof Call call) {
-            out.putInt(call.group()).putFounding(call.founding());
-            out.putLong(call.timeoutMillis()).putBytes(call.request());
-        } else {
-            encodeAnswer(message, out);
+        switch (message) {
+            case Join join -> out.putInt(join.group()).putFounding(join.founding());
+            case Attach attach -> out.putSession(attach.session());
+            case Submit submit ->
+                out.putList(submit.commands(), out::putCommand).putList(submit.requiredReleases(), out::putInt);
+            case Call call -> {
+                out.putInt(call.group()).putFounding(call.founding());
+                out.putLong(call.timeoutMillis()).putBytes(call.request());
+            }
+            default -> encodeAnswer(message, out);
         }
         return out.toArray();
     }

@@ -7,6 +7,7 @@ import io.paxos.message.MalformedFrameException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -158,7 +159,7 @@ final class RelayStream {
             receivedOffset += next.length();
             assemble(ByteBuffer.wrap(next.bytes()), messages);
         }
-        return messages;
+        return Collections.unmodifiableList(messages);
     }
 
     private void acknowledge(long offset, long nowMillis) {

@@ -291,24 +291,26 @@ final class RelayedSession implements ClientSession.Port, CalledHosts.Listener {
     @Override
     public void onAnswer(RelayMessage answer, long atMillis) {
         nowMillis = atMillis;
-        if (answer instanceof Results results) {
-            session.onResults(results.session(), results.results(), atMillis);
-        } else if (answer instanceof Joined joined) {
-            onJoined(joined);
-        } else if (answer instanceof Attached attached) {
-            session.onAttached(attached.session(), attached.nextSequence(), attached.agreedTimeMillis(), atMillis);
-        } else if (answer instanceof Gap gap) {
-            session.onGap(gap.session(), gap.nextSequence(), atMillis);
-        } else if (answer instanceof Refused refused) {
-            var reason = refused.hasLeader() ? SessionReceiver.Refusal.OVERLOADED : SessionReceiver.Refusal.NO_LEADER;
-            session.onRefused(refused.session(), refused.firstSequence(), reason, atMillis);
-        } else if (answer instanceof Rejected rejected) {
-            session.onRejected(
-                    rejected.session(), rejected.sequence(), rejected.neverForwarded(), rejected.reason(), atMillis);
-        } else if (answer instanceof LeaderChanged) {
-            session.onLeaderChanged(atMillis);
-        } else {
-            leaveHome(answer instanceof Ended ended ? ended.reason() : "it sends an unexpected answer");
+        switch (answer) {
+            case Results results -> session.onResults(results.session(), results.results(), atMillis);
+            case Joined joined -> onJoined(joined);
+            case Attached attached ->
+                session.onAttached(attached.session(), attached.nextSequence(), attached.agreedTimeMillis(), atMillis);
+            case Gap gap -> session.onGap(gap.session(), gap.nextSequence(), atMillis);
+            case Refused refused -> {
+                var reason =
+                        refused.hasLeader() ? SessionReceiver.Refusal.OVERLOADED : SessionReceiver.Refusal.NO_LEADER;
+                session.onRefused(refused.session(), refused.firstSequence(), reason, atMillis);
+            }
+            case Rejected rejected ->
+                session.onRejected(
+                        rejected.session(),
+                        rejected.sequence(),
+                        rejected.neverForwarded(),
+                        rejected.reason(),
+                        atMillis);
+            case LeaderChanged _ -> session.onLeaderChanged(atMillis);
+            default -> leaveHome(answer instanceof Ended ended ? ended.reason() : "it sends an unexpected answer");
         }
         onChanged.run();
     }

@@ -198,12 +198,14 @@ public record ReplicaCall<T>(byte[] request, long waitMillis, Function<FieldBuff
     }
 
     static void putPage(Page page, FieldBuffer out) {
-        out.putList(page.entries(), entry -> out.putPosition(entry.position())
-                .putLong(entry.agreedTimeMillis())
-                .putSession(entry.session())
-                .putBytes(entry.command())
-                .putList(entry.events(), out::putBytes)
-                .putLong(CommitTimes.toMicros(entry.commitTime())));
+        out.putList(
+                page.entries(),
+                entry -> out.putPosition(entry.position())
+                        .putLong(entry.agreedTimeMillis())
+                        .putSession(entry.session())
+                        .putBytes(entry.command())
+                        .putList(entry.events(), out::putBytes)
+                        .putLong(CommitTimes.toMicros(entry.commitTime())));
         out.putPosition(page.next()).putLong(page.appliedSlot());
     }
 

@@ -102,7 +102,7 @@ public final class AgentThread {
     private static void awaitEnd(ExecutorService pool, long secondsMax) {
         pool.shutdown();
         try {
-            boolean unused = pool.awaitTermination(secondsMax, TimeUnit.SECONDS);
+            var _ = pool.awaitTermination(secondsMax, TimeUnit.SECONDS);
         } catch (InterruptedException ignored) {
             // The shutdown must continue, and an interrupt would close its files.
         }

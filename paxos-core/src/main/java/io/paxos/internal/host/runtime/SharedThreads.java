@@ -87,7 +87,7 @@ public final class SharedThreads implements ThreadSource {
     /** Runs a short action with the cores, after a time that may be far below a tick. */
     public void runAfter(long nanos, Runnable action) {
         runOrFail(() -> {
-            var unused = alarms.schedule(() -> runOrFail(() -> cores.execute(action)), nanos, TimeUnit.NANOSECONDS);
+            var _ = alarms.schedule(() -> runOrFail(() -> cores.execute(action)), nanos, TimeUnit.NANOSECONDS);
         });
     }
 
@@ -105,13 +105,12 @@ public final class SharedThreads implements ThreadSource {
 
     @Override
     public TaskRunner runnerFor(String node, NodeThreads.ThreadRole role, SerialTask task, StopSignal stop) {
-        Executor pool =
-                switch (role) {
-                    case CORE -> cores.next();
-                    case APPLY -> new ApplyExecutor(appliers.next(), workers, System::nanoTime);
-                    case JOURNAL, READ, VERIFY -> journals;
-                    case SNAPSHOT, STOP -> workers;
-                };
+        Executor pool = switch (role) {
+            case CORE -> cores.next();
+            case APPLY -> new ApplyExecutor(appliers.next(), workers, System::nanoTime);
+            case JOURNAL, READ, VERIFY -> journals;
+            case SNAPSHOT, STOP -> workers;
+        };
         return new PooledTask(node, role, task, stop, ticks, pool);
     }
 

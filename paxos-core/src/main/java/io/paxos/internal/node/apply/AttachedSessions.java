@@ -83,6 +83,7 @@ public final class AttachedSessions {
     }
 
     /** Detaches the receiver. Does nothing if another receiver has replaced it. */
+    @SuppressWarnings("ReferenceEquality") // Each connection has its own receiver.
     public void detach(SessionId id, SessionReceiver receiver) {
         AttachedSession current = clients.get(id);
         if (current != null && current.receiver == receiver) {

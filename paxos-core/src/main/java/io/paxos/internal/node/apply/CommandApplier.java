@@ -120,7 +120,7 @@ final class CommandApplier {
                 applySessionCommand(position, command);
             case RANGE_STEP -> {
                 if (command.session().isNone()) { // A restore has added it to an old cluster's log.
-                    var unused = rules.apply(position, command);
+                    var _ = rules.apply(position, command);
                 } else {
                     applySessionCommand(position, command);
                 }
@@ -281,15 +281,14 @@ final class CommandApplier {
         if (verdict == SessionTable.Verdict.FENCED) {
             return tables.sessions.fence();
         }
-        Status status =
-                switch (verdict) {
-                    case NOT_OPEN, CLOSED, TOO_LATE -> Status.EXPIRED;
-                    case TOO_MANY -> Status.REFUSED_TOO_MANY_SESSIONS;
-                    case COLLISION -> Status.COLLISION;
-                    case OUT_OF_RANGE -> Status.REFUSED_OUT_OF_RANGE;
-                    case DUPLICATE -> command.kind() == Command.Kind.SESSION_OPEN ? Status.APPLIED : null;
-                    case APPLY, GAP, FENCED -> null;
-                };
+        Status status = switch (verdict) {
+            case NOT_OPEN, CLOSED, TOO_LATE -> Status.EXPIRED;
+            case TOO_MANY -> Status.REFUSED_TOO_MANY_SESSIONS;
+            case COLLISION -> Status.COLLISION;
+            case OUT_OF_RANGE -> Status.REFUSED_OUT_OF_RANGE;
+            case DUPLICATE -> command.kind() == Command.Kind.SESSION_OPEN ? Status.APPLIED : null;
+            case APPLY, GAP, FENCED -> null;
+        };
         return status == null ? null : new SessionResult(command.sequence(), status, position, NO_RESULT);
     }
 

@@ -56,7 +56,7 @@ public record Fork(long version, long slot, Content content) {
                     release();
                     throw failed;
                 }
-                var unused = new SnapshotFiles(store).write(founding, snapshot, WriteThrottle.NONE);
+                var _ = new SnapshotFiles(store).write(founding, snapshot, WriteThrottle.NONE);
             }
 
             @Override

@@ -70,7 +70,7 @@ public final class PreparedRestore implements Runnable {
 
     /** Runs a short action when this restore holds neither a thread nor a second state any more. */
     public void afterRelease(Runnable action) {
-        var unused = released.thenRun(action);
+        var _ = released.thenRun(action);
     }
 
     /** Builds the state. Blocks while bytes are missing. Only the first call has an effect. */

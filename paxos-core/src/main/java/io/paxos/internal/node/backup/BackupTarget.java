@@ -59,7 +59,7 @@ public final class BackupTarget {
      */
     Path createTemporary() throws IOException {
         Path temporary = directory.resolve(
-                "backup-" + PROCESS + "-" + Thread.currentThread().getId() + ".new");
+                "backup-" + PROCESS + "-" + Thread.currentThread().threadId() + ".new");
         PortableFiles.deleteIfExists(temporary);
         if (directory.getFileSystem().equals(FileSystems.getDefault())) {
             temporary.toFile().deleteOnExit();

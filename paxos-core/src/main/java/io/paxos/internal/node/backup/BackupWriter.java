@@ -83,7 +83,7 @@ public final class BackupWriter {
 
     /** Throws if {@link #writeToFile} would refuse the path, whatever it holds. */
     public static void checkTarget(Path directory, Path path) throws IOException {
-        var unused = new BackupTarget(path, directory);
+        var _ = new BackupTarget(path, directory);
     }
 
     /**

@@ -78,7 +78,7 @@ public final class ConsumerThreads {
 
     /** Runs a task on the loop, after a delay. */
     public void schedule(long delayMillis, Runnable task) {
-        var unused = loop.schedule(() -> runUnlessStopped(task), delayMillis, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(() -> runUnlessStopped(task), delayMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Runs a task on a worker, in the order of the calls. Only the loop may call this, and it bounds the queue. */

@@ -4,6 +4,7 @@ package io.paxos.internal.node.callback;
 import io.paxos.internal.base.log.Loggers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -107,7 +108,7 @@ final class ExecutorRelay {
             }
         }
         removeStarted();
-        return reclaimed;
+        return Collections.unmodifiableList(reclaimed);
     }
 
     private void removeStarted() {

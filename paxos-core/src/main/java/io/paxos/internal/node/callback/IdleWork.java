@@ -20,6 +20,6 @@ public final class IdleWork {
 
     /** Adds a task, which must report its own failures. */
     public void schedule(Runnable task, long delayMillis) {
-        var unused = executor.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+        var _ = executor.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
     }
 }

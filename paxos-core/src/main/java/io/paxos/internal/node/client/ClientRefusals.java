@@ -56,13 +56,12 @@ public final class ClientRefusals {
 
     /** Returns the refusal of a command that the home has kept out of the log. */
     static Refused byRejection(String detail) {
-        Reason reason =
-                switch (RefusalTexts.causeOf(detail)) {
-                    case WITNESS_FULL, KEY_LOCKED, REPLICA_WAKING -> Reason.OVERLOADED;
-                    case TRANSACTIONS_UNAVAILABLE -> Reason.NO_LEADER;
-                    case COMMAND_TOO_LARGE, TRANSACTION_TOO_LARGE -> Reason.TOO_LARGE;
-                    case MISSING_RELEASE, UNKNOWN_FIELD, NODE_REMOVED, GROUP_DENIED, OTHER -> Reason.INVALID;
-                };
+        Reason reason = switch (RefusalTexts.causeOf(detail)) {
+            case WITNESS_FULL, KEY_LOCKED, REPLICA_WAKING -> Reason.OVERLOADED;
+            case TRANSACTIONS_UNAVAILABLE -> Reason.NO_LEADER;
+            case COMMAND_TOO_LARGE, TRANSACTION_TOO_LARGE -> Reason.TOO_LARGE;
+            case MISSING_RELEASE, UNKNOWN_FIELD, NODE_REMOVED, GROUP_DENIED, OTHER -> Reason.INVALID;
+        };
         return new Refused(reason, detail);
     }
 

@@ -6,6 +6,7 @@ import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.driver.state.SlotSizes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -223,7 +224,7 @@ public final class ApplyFeed {
             offer(proposal, toApply);
         }
         offerTail(toApply);
-        return toApply;
+        return Collections.unmodifiableList(toApply);
     }
 
     /** Records that all slots up to the given one are applied. */

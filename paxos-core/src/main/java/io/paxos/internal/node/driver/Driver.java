@@ -588,7 +588,7 @@ public final class Driver {
     /** On the leader of a lone log, submits a delivery of its messages, unless one is pending. */
     public void submitDelivery(byte[] payload, int requiredRelease, LogRules rules) {
         if (isLeading() && agreement().admitsMessages(requiredRelease)) {
-            var unused = session.submitExchange(rules.inNewestFormat(payload));
+            var _ = session.submitExchange(rules.inNewestFormat(payload));
         }
     }
 

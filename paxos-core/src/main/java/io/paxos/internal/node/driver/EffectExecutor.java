@@ -140,12 +140,12 @@ public final class EffectExecutor {
             return List.of();
         }
         if (time.hasCommitTime()) { // The clock is read after the arrival of every command that this step can propose.
-            var unused = replica.step(new Event.TimestampIs(time.clock().timestampMicros()));
+            var _ = replica.step(new Event.TimestampIs(time.clock().timestampMicros()));
         }
         int level = featureLevelSource.getAsInt();
         if (level != featureLevel) {
             featureLevel = level;
-            var unused = replica.step(new Event.FeatureLevelIs(level));
+            var _ = replica.step(new Event.FeatureLevelIs(level));
         }
         Effects effects = replica.step(event);
         observer.onStep(self, event, effects);

@@ -8,6 +8,7 @@ import io.paxos.internal.model.CorruptValueException;
 import io.paxos.internal.model.Value;
 import io.paxos.message.MalformedFrameException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -56,7 +57,7 @@ public record SkipNote(Kind kind, Skip skip) {
                     addNoteOf(command, notes);
                 }
             }
-            return notes;
+            return Collections.unmodifiableList(notes);
         } catch (CorruptValueException | MalformedFrameException malformed) {
             return List.of();
         }

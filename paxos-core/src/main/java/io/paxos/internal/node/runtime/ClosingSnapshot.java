@@ -14,7 +14,7 @@ record ClosingSnapshot(CoreInbox inbox, NodeShutdown shutdown) {
         shutdown.runAtEnd(isReady::countDown);
         inbox.put(driver -> driver.snapshots().prepareClose(isReady::countDown));
         try {
-            boolean unused = isReady.await(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS);
+            var _ = isReady.await(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

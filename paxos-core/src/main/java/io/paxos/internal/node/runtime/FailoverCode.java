@@ -18,7 +18,7 @@ final class FailoverCode {
 
     static void prepareOnce() {
         if (!HAS_BEGUN.getAndSet(true)) {
-            var unused = ElectionRehearsal.play();
+            var _ = ElectionRehearsal.play();
             ClassPreloader.load(
                     Notice.class, CommandRules.class, ClientSessions.class, SessionMeter.class, SessionAdmission.class);
         }

@@ -165,7 +165,7 @@ final class NodeShutdown {
 
     /** Runs a short action at the end of the shutdown, or at once if the node has ended. */
     void runAtEnd(Runnable action) {
-        var unused = shutdownFinished.thenRun(() -> attempt(action::run));
+        var _ = shutdownFinished.thenRun(() -> attempt(action::run));
     }
 
     /** Runs one step of the shutdown. If it fails, the following steps still run. */
@@ -200,7 +200,7 @@ final class NodeShutdown {
      */
     void awaitCompletion() {
         long deadline = System.nanoTime() + 2 * JOIN_TIMEOUT_NANOS;
-        boolean unused = NodeThreads.awaitUninterruptibly(
+        boolean _ = NodeThreads.awaitUninterruptibly(
                 () -> stop.endedLatch.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
     }
 }

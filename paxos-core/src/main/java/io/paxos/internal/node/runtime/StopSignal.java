@@ -189,7 +189,7 @@ public final class StopSignal {
     /** Waits for this long, or until the stop is requested. */
     void pause(long nanos) {
         try {
-            boolean unused = requestedLatch.await(nanos, TimeUnit.NANOSECONDS);
+            var _ = requestedLatch.await(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException ignored) {
             // Do not restore the interrupt status. A FileChannel closes itself when an interrupted thread uses it.
         }

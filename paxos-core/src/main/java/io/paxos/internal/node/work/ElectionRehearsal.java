@@ -70,7 +70,7 @@ public final class ElectionRehearsal {
         var rehearsal = new ElectionRehearsal();
         rehearsal.step(rehearsal.awaitLeader(), new Event.TransferRequested(null));
         rehearsal.end(rehearsal.awaitLeader());
-        var unused = rehearsal.awaitLeader();
+        var _ = rehearsal.awaitLeader();
         return rehearsal.leaders;
     }
 
@@ -107,7 +107,7 @@ public final class ElectionRehearsal {
             SessionId session = SessionId.ofNode(memberOf(each.getKey()));
             var command = new Command(Command.Kind.COMMAND, session, 1, nowMillis, 0, new byte[0]);
             step(each.getKey(), new Event.CommandsSubmitted(List.of(command)));
-            var unused = each.getValue().memberProgress();
+            var _ = each.getValue().memberProgress();
         }
     }
 

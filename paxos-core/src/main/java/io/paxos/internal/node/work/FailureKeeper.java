@@ -166,6 +166,7 @@ final class FailureKeeper {
     // ---- other tasks ----------------------------------------------------------------------------------------
 
     /** Runs a step of the recovery. Returns false for another task, unless it is refused or deferred. */
+    @SuppressWarnings("ReferenceEquality") // Each connection has its own receiver.
     boolean take(ApplyTask task, TaskApplier.Owner calls) throws IOException {
         if (task instanceof ApplyTask.Recovery step) {
             run(step, calls);
@@ -240,23 +241,26 @@ final class FailureKeeper {
     }
 
     private void repair(ApplyTask.Recovery step, Interruption failed, TaskApplier.Owner calls) throws IOException {
-        if (step instanceof ApplyTask.GiveUp giveUp) {
-            throw failed.exception.withAdvice(giveUp.advice());
-        } else if (step instanceof ApplyTask.Resume) {
-            stage = Stage.REBUILDING;
-            memory.onResume(failed.open);
-            rebuild.resume();
-        } else if (step instanceof ApplyTask.Repeat repeat) {
-            calls.beforeRepeat(repeat.chosen());
-            rebuild.repeatSlots(repeat.chosen(), repeat.reportedSlot());
-            calls.afterCall();
-        } else {
-            calls.beforeInstall(keeper.installName());
-            stage = Stage.REBUILDING;
-            rebuild.abandonState(failed.call());
-            keeper.rewind(failed.exception.slot(), log);
-            calls.afterRewind();
-            calls.afterCall();
+        switch (step) {
+            case ApplyTask.GiveUp giveUp -> throw failed.exception.withAdvice(giveUp.advice());
+            case ApplyTask.Resume _ -> {
+                stage = Stage.REBUILDING;
+                memory.onResume(failed.open);
+                rebuild.resume();
+            }
+            case ApplyTask.Repeat repeat -> {
+                calls.beforeRepeat(repeat.chosen());
+                rebuild.repeatSlots(repeat.chosen(), repeat.reportedSlot());
+                calls.afterCall();
+            }
+            default -> {
+                calls.beforeInstall(keeper.installName());
+                stage = Stage.REBUILDING;
+                rebuild.abandonState(failed.call());
+                keeper.rewind(failed.exception.slot(), log);
+                calls.afterRewind();
+                calls.afterCall();
+            }
         }
         long slot = log.applied();
         inbox.put(driver -> driver.failures().onRebuiltUpTo(slot));

@@ -110,7 +110,7 @@ final class MemoryKeeper implements StateKeeper {
             logApplier.snapshots().restoreInitialTables();
         }
         if (!newest.isNone()) {
-            var unused = snapshots.restore(newest, null, logApplier);
+            var _ = snapshots.restore(newest, null, logApplier);
         }
     }
 
@@ -178,18 +178,19 @@ final class MemoryKeeper implements StateKeeper {
 
     @Override
     public void runFileStep(SnapshotTask task, Consumer<ApplyTask> applyQueue) {
-        if (task instanceof SnapshotTask.Write write) {
-            beginWrite(write);
-        } else if (task instanceof SnapshotTask.ResumeWrite) {
-            SnapshotTask.Write write = Objects.requireNonNull(postponed);
-            postponed = null;
-            write(write.founding(), write.capture());
-        } else if (task instanceof SnapshotTask.CancelWrite cancel) {
-            SnapshotContent capture = Objects.requireNonNull(postponed).capture();
-            postponed = null;
-            abandon(capture, new IOException(cancel.reason()));
-        } else {
-            throw new IllegalArgumentException("unknown task: " + task);
+        switch (task) {
+            case SnapshotTask.Write write -> beginWrite(write);
+            case SnapshotTask.ResumeWrite _ -> {
+                SnapshotTask.Write write = Objects.requireNonNull(postponed);
+                postponed = null;
+                write(write.founding(), write.capture());
+            }
+            case SnapshotTask.CancelWrite cancel -> {
+                SnapshotContent capture = Objects.requireNonNull(postponed).capture();
+                postponed = null;
+                abandon(capture, new IOException(cancel.reason()));
+            }
+            default -> throw new IllegalArgumentException("unknown task: " + task);
         }
     }
 

@@ -80,11 +80,13 @@ public final class ReleaseFile {
 
     static ByteBuffer encode(List<Seen> reports, String cluster) {
         FieldBuffer out = FieldBuffer.empty().putLong(MAGIC).putByte(VERSION).putText(cluster);
-        out.putList(reports, seen -> out.putInt(seen.member().number())
-                .putInt(seen.ownRelease())
-                .putInt(seen.release())
-                .putInt(seen.automaticMax())
-                .putBoolean(true)); // The member knows rises. Version 0.6.0 reads this flag.
+        out.putList(
+                reports,
+                seen -> out.putInt(seen.member().number())
+                        .putInt(seen.ownRelease())
+                        .putInt(seen.release())
+                        .putInt(seen.automaticMax())
+                        .putBoolean(true)); // The member knows rises. Version 0.6.0 reads this flag.
         ByteBuffer file = ByteBuffer.wrap(out.putInt(0).toArray());
         int end = file.limit() - Integer.BYTES;
         return file.putInt(end, Crc32c.of(file, 0, end));

@@ -100,7 +100,7 @@ public final class ReplicaReader {
 
     /** Accepting a position beyond the end would silently skip the entries that are written before it. */
     public void checkEnd(Position position, Runnable onValid, Consumer<Throwable> onFailure) {
-        var unused = port.end().whenComplete((end, thrown) -> {
+        var _ = port.end().whenComplete((end, thrown) -> {
             if (thrown != null) {
                 onFailure.accept(thrown);
             } else if (position.compareTo(end) > 0) {
@@ -139,7 +139,7 @@ public final class ReplicaReader {
 
     private void holdAfterCheck(
             HoldName name, Position from, CompletableFuture<?> result, Consumer<LogAnswer> onChanged) {
-        var unused = result.whenComplete((done, thrown) -> uncheckedHolds.remove(name, result));
+        var _ = result.whenComplete((done, thrown) -> uncheckedHolds.remove(name, result));
         Runnable hold = () -> port.request(
                 (driver, completion) -> {
                     if (uncheckedHolds.remove(name, result)) {
@@ -194,7 +194,7 @@ public final class ReplicaReader {
 
         void start(Position from) {
             needsCheck = from.index() > 0;
-            var unused = page.whenComplete((result, thrown) -> {
+            var _ = page.whenComplete((result, thrown) -> {
                 if (!isAnswerQueued) {
                     onIdle.run();
                 }

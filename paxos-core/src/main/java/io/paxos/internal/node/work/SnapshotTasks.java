@@ -181,23 +181,20 @@ public final class SnapshotTasks {
      * @param applyQueue receives the task that installs a received snapshot
      */
     public void run(SnapshotTask task, Consumer<ApplyTask> applyQueue) {
-        if (task instanceof SnapshotTask.Hold hold) {
-            files.hold(hold.id());
-        } else if (task instanceof SnapshotTask.Hash hash) {
-            hash.step().run();
-        } else if (task instanceof SnapshotTask.Receive receive) {
-            runReceiveStep(receive.id(), () -> receive(receive.id()));
-        } else if (task instanceof SnapshotTask.Store store) {
-            pieces.consume(store.piece().memory(), () -> runReceiveStep(store.id(), () -> store(store)));
-        } else if (task instanceof SnapshotTask.Finish finish) {
-            runReceiveStep(finish.id(), () -> finish(finish.id(), applyQueue));
-        } else if (task instanceof SnapshotTask.StopReceiving stop) {
-            stopReceiving();
-            if (stop.hasCaughtUp()) {
-                owner.onCaughtUp();
+        switch (task) {
+            case SnapshotTask.Hold hold -> files.hold(hold.id());
+            case SnapshotTask.Hash hash -> hash.step().run();
+            case SnapshotTask.Receive receive -> runReceiveStep(receive.id(), () -> receive(receive.id()));
+            case SnapshotTask.Store store ->
+                pieces.consume(store.piece().memory(), () -> runReceiveStep(store.id(), () -> store(store)));
+            case SnapshotTask.Finish finish -> runReceiveStep(finish.id(), () -> finish(finish.id(), applyQueue));
+            case SnapshotTask.StopReceiving stop -> {
+                stopReceiving();
+                if (stop.hasCaughtUp()) {
+                    owner.onCaughtUp();
+                }
             }
-        } else {
-            keeper.runFileStep(task, applyQueue);
+            default -> keeper.runFileStep(task, applyQueue);
         }
     }
 

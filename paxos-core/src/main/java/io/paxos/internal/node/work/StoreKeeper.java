@@ -196,20 +196,19 @@ final class StoreKeeper implements StateKeeper {
 
     @Override
     public void runFileStep(SnapshotTask task, Consumer<ApplyTask> applyQueue) {
-        if (task instanceof SnapshotTask.PrepareFlush prepare) {
-            prepare(prepare.flush());
-        } else if (task instanceof SnapshotTask.ResumeWrite) {
-            applyQueue.accept(new ApplyTask.CommitBase(Objects.requireNonNull(postponed)));
-            postponed = null;
-        } else if (task instanceof SnapshotTask.CancelWrite cancel) {
-            abandon(Objects.requireNonNull(postponed), new IOException(cancel.reason()));
-            postponed = null;
-        } else if (task instanceof SnapshotTask.Flush flush) {
-            flush(flush.flush());
-        } else if (task instanceof SnapshotTask.DeleteObsolete) {
-            deleteSnapshots();
-        } else {
-            throw new IllegalArgumentException("unknown task: " + task);
+        switch (task) {
+            case SnapshotTask.PrepareFlush prepare -> prepare(prepare.flush());
+            case SnapshotTask.ResumeWrite _ -> {
+                applyQueue.accept(new ApplyTask.CommitBase(Objects.requireNonNull(postponed)));
+                postponed = null;
+            }
+            case SnapshotTask.CancelWrite cancel -> {
+                abandon(Objects.requireNonNull(postponed), new IOException(cancel.reason()));
+                postponed = null;
+            }
+            case SnapshotTask.Flush flush -> flush(flush.flush());
+            case SnapshotTask.DeleteObsolete _ -> deleteSnapshots();
+            default -> throw new IllegalArgumentException("unknown task: " + task);
         }
     }
 

@@ -357,36 +357,40 @@ public final class TaskApplier {
             runAll(failures.afterStep(), owner);
             return;
         }
-        if (task instanceof ApplyTask.Install install) {
-            owner.beforeInstall(keeper.installName());
-            owner.readFiles(() -> install(install, owner));
-            owner.afterCall();
-            if (!owner.isStopped()) {
-                failureMemory.beforeSlot(logApplier.applied());
-                runAll(failures.afterSlots(), owner);
+        switch (task) {
+            case ApplyTask.Install install -> {
+                owner.beforeInstall(keeper.installName());
+                owner.readFiles(() -> install(install, owner));
+                owner.afterCall();
+                if (!owner.isStopped()) {
+                    failureMemory.beforeSlot(logApplier.applied());
+                    runAll(failures.afterSlots(), owner);
+                }
             }
-        } else if (task instanceof ApplyTask.Reads reads) {
-            owner.beforeCall("a query");
-            ReadBatchResult report = reads.readAll(logApplier, clockMillis);
-            owner.afterCall();
-            inbox.putAndRun(driver -> driver.onReadsDone(report));
-        } else if (task instanceof ApplyTask.Hash hash) {
-            owner.beforeCall("digest() or snapshot()");
-            hasher.begin(hash);
-            owner.afterCall();
-        } else if (task instanceof ApplyTask.Attach attach) {
-            owner.beforeCall("a lookup of results");
-            logApplier.sessions().attach(attach.session(), attach.boot(), attach.receiver());
-            owner.afterCall();
-        } else if (task instanceof ApplyTask.Detach detach) {
-            logApplier.sessions().detach(detach.session(), detach.receiver());
-        } else if (task instanceof ApplyTask.StatusLookup lookup) {
-            owner.beforeCall("a lookup of results");
-            CommandStatus status = logApplier.state().statusOf(lookup.session(), lookup.boot(), lookup.sequence());
-            owner.afterCall();
-            inbox.put(driver -> driver.completeLookup(lookup.id(), status));
-        } else {
-            keeper.runApplyStep(task, logApplier, owner);
+            case ApplyTask.Reads reads -> {
+                owner.beforeCall("a query");
+                ReadBatchResult report = reads.readAll(logApplier, clockMillis);
+                owner.afterCall();
+                inbox.putAndRun(driver -> driver.onReadsDone(report));
+            }
+            case ApplyTask.Hash hash -> {
+                owner.beforeCall("digest() or snapshot()");
+                hasher.begin(hash);
+                owner.afterCall();
+            }
+            case ApplyTask.Attach attach -> {
+                owner.beforeCall("a lookup of results");
+                logApplier.sessions().attach(attach.session(), attach.boot(), attach.receiver());
+                owner.afterCall();
+            }
+            case ApplyTask.Detach detach -> logApplier.sessions().detach(detach.session(), detach.receiver());
+            case ApplyTask.StatusLookup lookup -> {
+                owner.beforeCall("a lookup of results");
+                CommandStatus status = logApplier.state().statusOf(lookup.session(), lookup.boot(), lookup.sequence());
+                owner.afterCall();
+                inbox.put(driver -> driver.completeLookup(lookup.id(), status));
+            }
+            default -> keeper.runApplyStep(task, logApplier, owner);
         }
     }
 

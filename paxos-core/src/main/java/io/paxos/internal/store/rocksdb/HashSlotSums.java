@@ -59,7 +59,7 @@ public final class HashSlotSums {
 
     public void add(int hashSlot, int column, long amount) {
         if (amount != 0) {
-            changes.computeIfAbsent(hashSlot, unused -> new long[columns])[column] += amount;
+            changes.computeIfAbsent(hashSlot, _ -> new long[columns])[column] += amount;
         }
     }
 
@@ -155,7 +155,7 @@ public final class HashSlotSums {
                 if (hashSlot >= HashSlots.COUNT) {
                     return false;
                 }
-                long[] values = table.computeIfAbsent(hashSlot, unused -> new long[columns]);
+                long[] values = table.computeIfAbsent(hashSlot, _ -> new long[columns]);
                 for (int i = 0; i < columns; i++) {
                     byte small = in.get();
                     values[i] += small == Byte.MIN_VALUE ? in.getLong() : small;

@@ -99,13 +99,12 @@ final class LiveCalls {
             giveUp(call, new CallEnd.Refused(call.refusal.reason(), call.refusal.detail()), "its timeout has passed");
             return;
         }
-        String detail =
-                switch (call.stage) {
-                    case QUEUED -> "it was queued";
-                    case RUNNING -> "its function was still running";
-                    case WAITING -> "it waited for an earlier update";
-                    case SENT -> "the log has not confirmed its reads";
-                };
+        String detail = switch (call.stage) {
+            case QUEUED -> "it was queued";
+            case RUNNING -> "its function was still running";
+            case WAITING -> "it waited for an earlier update";
+            case SENT -> "the log has not confirmed its reads";
+        };
         detail = call.losses == 0 ? detail : "it has lost " + call.losses + " conflicts, and " + detail;
         giveUp(call, new CallEnd.TimedOut(detail, call.contendedKey), "its timeout has passed");
     }

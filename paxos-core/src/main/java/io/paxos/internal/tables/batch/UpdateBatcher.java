@@ -306,11 +306,10 @@ public final class UpdateBatcher {
     }
 
     private void onRefusal(PendingBatch batch, Outcome.Refused refused) {
-        boolean isTransient =
-                switch (refused.reason()) {
-                    case NO_LEADER, OVERLOADED, SESSION_EXPIRED, LOST -> true;
-                    case TOO_LARGE, CLOSED, FAILED, INVALID -> false;
-                };
+        boolean isTransient = switch (refused.reason()) {
+            case NO_LEADER, OVERLOADED, SESSION_EXPIRED, LOST -> true;
+            case TOO_LARGE, CLOSED, FAILED, INVALID -> false;
+        };
         isPaused = true;
         for (UpdateCall call : batch.calls) {
             if (isTransient) {

@@ -131,7 +131,7 @@ final class UpdateRunner {
         UpdateAttempt attempt = openBatch(replica.capture());
         while (attempt != null) {
             attempt.run();
-            var unused = Thread.interrupted(); // A function must not interrupt the next one.
+            var _ = Thread.interrupted(); // A function must not interrupt the next one.
             synchronized (this) {
                 if (attempt.isDetached()) {
                     break;
@@ -192,7 +192,7 @@ final class UpdateRunner {
     }
 
     private void follow(PendingBatch batch, CompletableFuture<Outcome> future) {
-        var unused = future.thenAccept(outcome -> change(() -> batcher.onOutcome(batch, outcome)))
+        var _ = future.thenAccept(outcome -> change(() -> batcher.onOutcome(batch, outcome)))
                 .exceptionally(thrown -> {
                     onError.accept(thrown);
                     return null;

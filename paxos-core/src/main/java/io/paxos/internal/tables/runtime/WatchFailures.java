@@ -37,7 +37,7 @@ public final class WatchFailures {
             }
         });
         watches.add(failure);
-        var unused = watch.ended().whenComplete((nothing, thrown) -> watches.remove(failure));
+        var _ = watch.ended().whenComplete((nothing, thrown) -> watches.remove(failure));
         return watch;
     }
 

@@ -45,7 +45,7 @@ public final class TableReplica implements StateMachine {
 
     @Override
     public void validate(byte[] command) {
-        var unused = UpdateBatchCodec.decode(command);
+        var _ = UpdateBatchCodec.decode(command);
     }
 
     @Override

@@ -33,7 +33,7 @@ class LoggersTest {
         var appender = new AppenderBase<ILoggingEvent>() {
             @Override
             protected void append(ILoggingEvent event) {
-                var unused = event.getCallerData();
+                var _ = event.getCallerData();
                 events.add(event);
             }
         };

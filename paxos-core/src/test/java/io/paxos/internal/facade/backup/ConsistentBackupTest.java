@@ -221,9 +221,11 @@ class ConsistentBackupTest {
             assertEquals(
                     Set.of(1, 2, 3, 7),
                     Internals.runtimeOf(host).placement().groups().keySet());
-            hosts.await("the health names the way out", () -> host.health().reasons().stream()
-                    .anyMatch(reason -> reason.endsWith(
-                            "on [n3]; start the hosts that are down, or run group split with --cancel")));
+            hosts.await(
+                    "the health names the way out",
+                    () -> host.health().reasons().stream()
+                            .anyMatch(reason -> reason.endsWith(
+                                    "on [n3]; start the hosts that are down, or run group split with --cancel")));
         }
         try (var next = restore(backup, group -> new Accounts())) {
             assertEquals(5, totalOf(next.host(1)));
@@ -420,8 +422,9 @@ class ConsistentBackupTest {
                             .query(ReadLevel.LINEARIZABLE, Accounts.sum())
                             .join()
                             .value()));
-            assertThrows(CompletionException.class, () -> host.createGroupIfAbsent(8, TIMEOUT)
-                    .join());
+            assertThrows(
+                    CompletionException.class,
+                    () -> host.createGroupIfAbsent(8, TIMEOUT).join());
         }
     }
 
@@ -477,8 +480,9 @@ class ConsistentBackupTest {
             assertFails("holds a consistent backup", () -> host.backup(first));
             assertFails("--force", () -> host.restoreGroup(1, first, LISTENER, TIMEOUT));
             assertFails("contains the consistent backup " + first, () -> Backup.verifyGroups(home));
-            assertFails("contains the consistent backup", () -> next.host(1)
-                    .restoreStoppedGroups(home, LISTENER, TIMEOUT, true));
+            assertFails(
+                    "contains the consistent backup",
+                    () -> next.host(1).restoreStoppedGroups(home, LISTENER, TIMEOUT, true));
 
             Executable restoreFirst = () -> next.host(1).restoreStoppedGroups(first, LISTENER, TIMEOUT);
 

@@ -105,7 +105,7 @@ class GroupRestoreTest {
             hosts.start(1);
             PaxosNode node = hosts.replica(1).node();
             assertEquals(1, increment(hosts, 1));
-            var unused = node.execute(hangCommand());
+            var _ = node.execute(hangCommand());
             eventually("apply is busy", () -> DetailedStatus.of(node.status()).applyStalledMillis() > 20);
             Path replica = replicaDirectory(hosts, 1, 1);
             assertEquals(

@@ -163,7 +163,7 @@ class HostFailuresTest {
         try (var hosts = counters.on(root, 3, 3).start();
                 counters) {
             for (int group : List.of(1, 2)) {
-                var unused = hosts.replica(group).node().execute(hangCommand());
+                var _ = hosts.replica(group).node().execute(hangCommand());
                 eventually(
                         "the state machine hangs",
                         () -> DetailedStatus.of(hosts.host(3)
@@ -365,13 +365,15 @@ class HostFailuresTest {
     void aHangingReplicaAboveTheHostsBacklogRefusesCommands() {
         try (var hosts = counters.on(root, 1, 2).build();
                 counters) {
-            PaxosHost<?> host = hosts.start(1, builder -> builder.backlogBytesMax(16 << 20)
-                    .eachReplica(replica -> replica.submittedBytesMax(1 << 30)));
+            PaxosHost<?> host = hosts.start(
+                    1,
+                    builder -> builder.backlogBytesMax(16 << 20)
+                            .eachReplica(replica -> replica.submittedBytesMax(1 << 30)));
             host.awaitReady(TIMEOUT);
             PaxosNode node = host.group(1).orElseThrow().node();
             var unusedHang = node.execute(hangCommand());
             for (int i = 0; i < 40; i++) {
-                var unused = node.execute(new byte[500_000], TIMEOUT);
+                var _ = node.execute(new byte[500_000], TIMEOUT);
             }
             eventually("a refusal", () -> node.execute(incrementCommand()).getNow(null) instanceof Outcome.Refused);
             assertEquals(1, increment(hosts, 2));

@@ -186,8 +186,10 @@ class AcrossGroupsOperationsTest {
             } finally {
                 mayVote.complete(true);
             }
-            hosts.await("the figures return to 0", () -> HostMetrics.of(host.metrics()).acrossGroups().stream()
-                    .allMatch(each -> each.value() == (each.name().endsWith("committed") ? 1 : 0)));
+            hosts.await(
+                    "the figures return to 0",
+                    () -> HostMetrics.of(host.metrics()).acrossGroups().stream()
+                            .allMatch(each -> each.value() == (each.name().endsWith("committed") ? 1 : 0)));
         }
     }
 
@@ -239,8 +241,9 @@ class AcrossGroupsOperationsTest {
             host.restoreGroup(2, backups, LISTENER, TIMEOUT, true);
             hosts.await("the lock is old", () -> !oldLocks(host).isEmpty());
             assertEquals(CoordinatorState.FORGOTTEN, oldLocks(host).get(0).coordinatorState());
-            assertThrows(IllegalArgumentException.class, () -> RunningServers.of(host)
-                    .resolveTransactions(2, 2, TIMEOUT));
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () -> RunningServers.of(host).resolveTransactions(2, 2, TIMEOUT));
             assertEquals(
                     1,
                     RunningServers.of(host).resolveTransactions(2, 1, TIMEOUT).join());
@@ -355,7 +358,7 @@ class AcrossGroupsOperationsTest {
             host.createGroupIfAbsent(7, TIMEOUT).join();
             host.log(7).submit(sum()).join();
             try {
-                var unused = host.transaction()
+                var _ = host.transaction()
                         .add(7, sum())
                         .add(2, sum())
                         .add(3, sum())

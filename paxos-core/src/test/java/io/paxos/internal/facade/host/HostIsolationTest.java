@@ -112,7 +112,7 @@ class HostIsolationTest {
                         return counters.new Counter();
                     },
                     builder -> {});
-            var unused = hosts.replica(1).node().execute(exhaustCommand());
+            var _ = hosts.replica(1).node().execute(exhaustCommand());
             awaitFailure(host, 3, "the factory of the state machine threw java.lang.OutOfMemoryError");
             awaitFailure(host, 3, "Only if the group has a working majority on other hosts, you may instead move");
             String reason = awaitFailure(host, 1, "Fix the cause and restart n1");
@@ -129,7 +129,7 @@ class HostIsolationTest {
             try (PaxosHost<?> host = hosts.start(1)) {
                 host.awaitReady(TIMEOUT);
                 PaxosNode node = host.group(1).orElseThrow().node();
-                var unused = node.execute(hangCommand());
+                var _ = node.execute(hangCommand());
                 eventually(
                         "apply is busy", () -> DetailedStatus.of(node.status()).applyStalledMillis() > 100);
                 Internals.runtimeOf(host).core.onFailure(new OutOfMemoryError("planted"));
@@ -219,8 +219,10 @@ class HostIsolationTest {
                 return counters.new Counter();
             };
             try (PaxosHost<?> host = hosts.start(1, hanging, builder -> {})) {
-                eventually("the founding", () -> host.layout().groups().stream()
-                        .anyMatch(group -> !group.voters().isEmpty()));
+                eventually(
+                        "the founding",
+                        () -> host.layout().groups().stream()
+                                .anyMatch(group -> !group.voters().isEmpty()));
                 HostReadiness readiness = new HostReadiness(Internals.runtimeOf(host));
                 readiness.observe(true, 0);
                 readiness.observe(true, 60_000);
@@ -239,7 +241,7 @@ class HostIsolationTest {
         try (var hosts = counters.on(root, 1, 1).build()) {
             PaxosHost<?> host = hosts.start(1);
             host.awaitReady(TIMEOUT);
-            var unused = hosts.replica(1).node().execute(throwCommand());
+            var _ = hosts.replica(1).node().execute(throwCommand());
             String reason = awaitFailure(host, 1, "All voters have failed there");
             assertEquals(
                     "live, not ready: " + NO_GROUP + "; " + reason,
@@ -263,8 +265,9 @@ class HostIsolationTest {
 
             hosts.start(2);
             hosts.start(3);
-            eventually("all are ready", () -> hosts.hosts().stream()
-                    .allMatch(host -> host.health().isReady()));
+            eventually(
+                    "all are ready",
+                    () -> hosts.hosts().stream().allMatch(host -> host.health().isReady()));
             assertTrue(hosts.host(2)
                     .health()
                     .reasons()

@@ -72,7 +72,7 @@ class HostLeaderTasksTest {
             eventually("the task runs on n2", runsOnTheLeader);
 
             PaxosNode failing = hosts.leader(1).node();
-            var unused = failing.read(ReadLevel.LOCAL, () -> {
+            var _ = failing.read(ReadLevel.LOCAL, () -> {
                 throw new OutOfMemoryError("planted");
             });
             eventually("the replica fails", () -> !failing.health().isLive());
@@ -125,9 +125,11 @@ class HostLeaderTasksTest {
                 }))
                 .start()) {
             PaxosHost<?> host = hosts.host(1);
-            eventually("the reason", () -> host.health()
-                    .reasons()
-                    .contains("group 1: a leader task has failed to start, and is tried again; see the log"));
+            eventually(
+                    "the reason",
+                    () -> host.health()
+                            .reasons()
+                            .contains("group 1: a leader task has failed to start, and is tried again; see the log"));
             assertTrue(host.isReady());
             assertEquals(1, increment(hosts, 1));
 

@@ -96,7 +96,7 @@ class NodeWatchTest {
             assertInstanceOf(ArithmeticException.class, endOf(watch(node, "0")));
             Watch healthy = watch(node, "1");
 
-            var unused = node.read(ReadLevel.LOCAL, () -> {
+            var _ = node.read(ReadLevel.LOCAL, () -> {
                 throw new AssertionError("stops the node");
             });
 

@@ -129,7 +129,7 @@ class RelayedLogTest {
             ReplicatedLog log = cluster.host(4).forKey("any");
             submit(log, "");
             CompletableFuture<Void> resume = new CompletableFuture<>();
-            var unused = cluster.leader(1).node().read(ReadLevel.LOCAL, resume::join);
+            var _ = cluster.leader(1).node().read(ReadLevel.LOCAL, resume::join);
             try {
                 log.query(ReadLevel.atLeast(1), new byte[0]).join();
             } finally {

@@ -254,7 +254,7 @@ final class ScriptedCluster {
 
         @Override
         public void awaitTurn(int group, QueuedRequest request, Runnable action) {
-            var unused = exchanges.get(group).awaitTurn(request, () -> timers.add(new Timer(nowMillis, action)));
+            var _ = exchanges.get(group).awaitTurn(request, () -> timers.add(new Timer(nowMillis, action)));
         }
 
         @Override

@@ -69,8 +69,9 @@ public final class Placements {
     /** Lets each target host report the directory with its own number. */
     public static Placement founded(Placement planned) {
         List<Report> reports = new ArrayList<>();
-        planned.groups().forEach((number, group) -> group.target()
-                .forEach(host -> reports.add(formatted(planned, number, host.number(), host.number()))));
+        planned.groups()
+                .forEach((number, group) -> group.target()
+                        .forEach(host -> reports.add(formatted(planned, number, host.number(), host.number()))));
         return accepted(planned, new PlacementCommand.Reports(reports));
     }
 

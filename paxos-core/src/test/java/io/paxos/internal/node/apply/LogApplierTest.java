@@ -346,13 +346,15 @@ class LogApplierTest {
     @Test
     void aSnapshotThatCannotBeReadEndsApplying() {
         LogApplier into = Appliers.of(new Keeping(), OWN, BOOT);
-        assertThrows(IOException.class, () -> into.snapshots()
-                .restore(
-                        new SnapshotId(9, 500, 7),
-                        0,
-                        0,
-                        new byte[] {0, 0, 0, 0},
-                        new DataInputStream(new ByteArrayInputStream(new byte[0]))));
+        assertThrows(
+                IOException.class,
+                () -> into.snapshots()
+                        .restore(
+                                new SnapshotId(9, 500, 7),
+                                0,
+                                0,
+                                new byte[] {0, 0, 0, 0},
+                                new DataInputStream(new ByteArrayInputStream(new byte[0]))));
         assertThrows(IllegalStateException.class, () -> into.apply(List.of(slot(1, 0, open(OWN, BOOT)))));
     }
 

@@ -70,16 +70,15 @@ class TrialPositionsTest {
     private Transition<Long, String> step(long marked, String command, Entry entry) {
         String rule = command.substring(0, command.indexOf(' '));
         long number = Long.parseLong(command.substring(rule.length() + 1));
-        boolean passes =
-                switch (rule) {
-                    case "until" -> entry.position().slot() <= number;
-                    case "parity" -> entry.position().index() % 2 == number;
-                    case "from" -> entry.session().tag() == number;
-                    case "marked" -> marked <= number;
-                    case "due" -> entry.position().slot() > 0 && entry.agreedTimeMillis() <= number;
-                    case "throws" -> 1 / (entry.position().slot() - number) != 0;
-                    default -> !isLogging || !entry.toString().isEmpty();
-                };
+        boolean passes = switch (rule) {
+            case "until" -> entry.position().slot() <= number;
+            case "parity" -> entry.position().index() % 2 == number;
+            case "from" -> entry.session().tag() == number;
+            case "marked" -> marked <= number;
+            case "due" -> entry.position().slot() > 0 && entry.agreedTimeMillis() <= number;
+            case "throws" -> 1 / (entry.position().slot() - number) != 0;
+            default -> !isLogging || !entry.toString().isEmpty();
+        };
         if (RunningCheck.inputs().isPresent()) {
             trials++;
         } else {

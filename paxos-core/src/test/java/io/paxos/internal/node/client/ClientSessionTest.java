@@ -55,12 +55,11 @@ class ClientSessionTest {
             if (command.kind() == Command.Kind.SESSION_OPEN) {
                 openings.add(command.payload());
             }
-            String kind =
-                    switch (command.kind()) {
-                        case SESSION_OPEN -> "open ";
-                        case SESSION_CLOSE -> "close ";
-                        default -> "";
-                    };
+            String kind = switch (command.kind()) {
+                case SESSION_OPEN -> "open ";
+                case SESSION_CLOSE -> "close ";
+                default -> "";
+            };
             sent.add(kind + command.sequence() + "/" + command.acknowledgedBelow());
         }
 

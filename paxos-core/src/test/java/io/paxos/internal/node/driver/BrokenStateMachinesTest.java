@@ -37,8 +37,9 @@ class BrokenStateMachinesTest {
         cluster.nodes.forEach(node -> node.machine = BrokenStateMachinesTest::unlessPoison);
         TurnedNode leader = cluster.settle();
         leader.submit("before", 5_000);
-        cluster.runUntil("all applied what came before", () -> cluster.nodes.stream()
-                .allMatch(node -> node.applied().contains("before")));
+        cluster.runUntil(
+                "all applied what came before",
+                () -> cluster.nodes.stream().allMatch(node -> node.applied().contains("before")));
         cluster.nodes.forEach(node -> node.applyStuck = true);
         leader.submit(POISON, 5_000);
         leader.submit("behind", 5_000);
@@ -67,8 +68,9 @@ class BrokenStateMachinesTest {
         TurnedNode leader = skipping.settle();
         leader.submit(POISON, 5_000);
         leader.submit("after", 5_000);
-        skipping.runUntil("all have skipped", () -> skipping.nodes.stream()
-                .allMatch(node -> node.applied().contains("after")));
+        skipping.runUntil(
+                "all have skipped",
+                () -> skipping.nodes.stream().allMatch(node -> node.applied().contains("after")));
 
         skipping.lost = sent -> sent.frame().message() instanceof Message.StoredSkips;
         TurnedNode corrected =
@@ -268,8 +270,9 @@ class BrokenStateMachinesTest {
         cluster.down.add(odd.self.node().number());
         int before = leader.applied().size();
         leader.submit("after", 5_000);
-        cluster.runUntil("the others continue", () -> cluster.running().stream()
-                .allMatch(node -> node.applied().contains("after")));
+        cluster.runUntil(
+                "the others continue",
+                () -> cluster.running().stream().allMatch(node -> node.applied().contains("after")));
         assertTrue(leader.applied().size() > before);
         for (TurnedNode node : cluster.running()) {
             assertTrue(node.stops.isEmpty(), () -> node.self + " stopped: " + node.stops);

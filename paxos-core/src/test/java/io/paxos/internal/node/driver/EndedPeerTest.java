@@ -58,9 +58,11 @@ class EndedPeerTest {
         TurnedNode restarted = cluster.restart(number, 2);
         cluster.lost = sent -> sent.frame().message() instanceof Message.Canvass
                 && !sent.frame().sender().equals(leader.self);
-        cluster.runUntil("it leads again", () -> followers.stream()
-                .allMatch(follower -> leaderOf(follower).equals(leaderOf(restarted))
-                        && !leaderOf(follower).isNone()));
+        cluster.runUntil(
+                "it leads again",
+                () -> followers.stream()
+                        .allMatch(follower -> leaderOf(follower).equals(leaderOf(restarted))
+                                && !leaderOf(follower).isNone()));
         Ballot ballot = leaderOf(restarted);
 
         followers.forEach(follower -> reportTo(follower, 1));

@@ -222,7 +222,7 @@ public final class TurnedNode implements IdealLinkPorts {
 
     public void turn(long nowMillis) {
         this.nowMillis = nowMillis;
-        core.runIteration(nowMillis, List.of(unused -> takeIn()), false, () -> false);
+        core.runIteration(nowMillis, List.of(_ -> takeIn()), false, () -> false);
     }
 
     /** Returns the work that waits for the workers. Snapshot tasks wait until the test reports their results. */

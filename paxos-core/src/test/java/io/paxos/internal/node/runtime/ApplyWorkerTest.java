@@ -183,7 +183,7 @@ class ApplyWorkerTest {
     @Test
     void watchedNodeGathersNothing() throws IOException {
         startGathering();
-        var unused = applyWorker.watchApplied(slot -> {});
+        var _ = applyWorker.watchApplied(slot -> {});
         applyWorker.enqueue(List.of(slot(3, 0), new ApplyTask.StatusLookup(1, OWN, BOOT, 3)), false);
         awaitIdleAfter(2);
 

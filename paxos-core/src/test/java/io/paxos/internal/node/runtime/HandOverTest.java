@@ -73,9 +73,11 @@ class HandOverTest {
         eventually("its listener is notified", () -> sick.disks().size() == 2);
         assertEquals(DiskStatus.HEALTHY, sick.disks().get(1));
         applied(sick.runtime(), "after");
-        eventually("everyone applied all", () -> cluster.nodes().stream()
-                .allMatch(node -> node.commands().equals(other.commands())
-                        && other.commands().size() == 4));
+        eventually(
+                "everyone applied all",
+                () -> cluster.nodes().stream()
+                        .allMatch(node -> node.commands().equals(other.commands())
+                                && other.commands().size() == 4));
     }
 
     /** A member that may not vote writes nothing, so it must poll for free space. */
@@ -93,8 +95,10 @@ class HandOverTest {
         full.free();
         eventually("its disk is healthy again", () -> disk(full).equals(DiskStatus.HEALTHY));
         applied(full.runtime(), "after");
-        eventually("everyone applied all", () -> cluster.nodes().stream()
-                .allMatch(node -> node.commands().equals(List.of("meets the full disk", "after"))));
+        eventually(
+                "everyone applied all",
+                () -> cluster.nodes().stream()
+                        .allMatch(node -> node.commands().equals(List.of("meets the full disk", "after"))));
     }
 
     @Test

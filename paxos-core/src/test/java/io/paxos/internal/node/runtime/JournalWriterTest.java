@@ -361,6 +361,7 @@ class JournalWriterTest {
 
     /** Three borrowed threads compete with the core thread and the journal thread. */
     @Test
+    @SuppressWarnings("ReferenceEquality") // The marker is one instance.
     void concurrentWritesAreAppendedOnceAndInSequence() throws Exception {
         int threads = 3;
         int each = 10_000;

@@ -79,7 +79,7 @@ final class Network {
     }
 
     void stash(String name, List<Letter> letters) {
-        stashes.computeIfAbsent(name, unused -> new ArrayList<>()).addAll(letters);
+        stashes.computeIfAbsent(name, _ -> new ArrayList<>()).addAll(letters);
     }
 
     /** Returns the messages stashed under this name. They remain available for further replays. */

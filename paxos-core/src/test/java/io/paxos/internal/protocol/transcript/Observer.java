@@ -62,8 +62,8 @@ final class Observer {
     }
 
     private void count(MemberId member, Proposal vote) {
-        Votes counted = votes.computeIfAbsent(vote.slot(), unused -> new TreeMap<>())
-                .computeIfAbsent(vote.ballot(), unused -> new Votes(vote.value()));
+        Votes counted = votes.computeIfAbsent(vote.slot(), _ -> new TreeMap<>())
+                .computeIfAbsent(vote.ballot(), _ -> new Votes(vote.value()));
         require(
                 counted.value.equals(vote.value()),
                 "two values at ballot " + vote.ballot() + " in slot " + vote.slot());

@@ -25,26 +25,24 @@ final class Recollection {
     private long knownChosen;
 
     void add(DurableRecord each) {
-        if (each instanceof DurableRecord.Promised promise) {
-            promised = promise.ballot();
-            attempt = promise.attempt();
-        } else if (each instanceof DurableRecord.Accepted accepted) {
-            Proposal vote = accepted.proposal();
-            if (vote.ballot().isAbove(promised)) {
-                promised = vote.ballot();
-                attempt = 0;
+        switch (each) {
+            case DurableRecord.Promised promise -> {
+                promised = promise.ballot();
+                attempt = promise.attempt();
             }
-            votes.put(vote.slot(), vote);
-        } else if (each instanceof DurableRecord.Chosen known) {
-            chosen.put(known.proposal().slot(), known.proposal());
-        } else if (each instanceof DurableRecord.KnownChosen mark) {
-            knownChosen = mark.slot();
-        } else if (each instanceof DurableRecord.FoundingAdopted adopted) {
-            founding = adopted.founding();
-        } else if (each instanceof DurableRecord.FoundingActivated) {
-            activated = true;
-        } else {
-            throw new Violation("the core does not write " + each);
+            case DurableRecord.Accepted accepted -> {
+                Proposal vote = accepted.proposal();
+                if (vote.ballot().isAbove(promised)) {
+                    promised = vote.ballot();
+                    attempt = 0;
+                }
+                votes.put(vote.slot(), vote);
+            }
+            case DurableRecord.Chosen known -> chosen.put(known.proposal().slot(), known.proposal());
+            case DurableRecord.KnownChosen mark -> knownChosen = mark.slot();
+            case DurableRecord.FoundingAdopted adopted -> founding = adopted.founding();
+            case DurableRecord.FoundingActivated _ -> activated = true;
+            default -> throw new Violation("the core does not write " + each);
         }
     }
 

@@ -227,12 +227,11 @@ final class Script {
         Ballot ballot = new Ballot(
                 Long.parseLong(ballotText[0]),
                 cluster().member(NodeId.parse(ballotText[1])).id());
-        Message message =
-                switch (link.kind()) {
-                    case "Accepted" -> new Message.Accepted(ballot, slots, ballot, 0);
-                    case "ChosenNotice" -> new Message.ChosenNotice(ballot, slots, 0);
-                    default -> throw new IllegalArgumentException("cannot inject " + link.kind());
-                };
+        Message message = switch (link.kind()) {
+            case "Accepted" -> new Message.Accepted(ballot, slots, ballot, 0);
+            case "ChosenNotice" -> new Message.ChosenNotice(ballot, slots, 0);
+            default -> throw new IllegalArgumentException("cannot inject " + link.kind());
+        };
         cluster()
                 .deliver(new Letter(
                         from.id(),

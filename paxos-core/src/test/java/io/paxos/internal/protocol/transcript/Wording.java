@@ -29,42 +29,38 @@ final class Wording {
 
     String of(Message message) {
         String kind = message.getClass().getSimpleName();
-        if (message instanceof Message.FoundingGreeting greeting) {
-            return kind + " adopted " + of(greeting.adopted());
-        } else if (message instanceof Message.FoundingOffer offer) {
-            return kind + " " + of(offer.founding().id()) + " "
-                    + offer.founding().membership().voters();
-        } else if (message instanceof Message.FoundingAdopted adopted) {
-            return kind + " " + of(adopted.id());
-        } else if (message instanceof Message.FoundingActivation activation) {
-            return kind + " " + of(activation.id());
-        } else if (message instanceof Message.FoundingRefusal refusal) {
-            return kind + " " + of(refusal.id());
-        } else if (message instanceof Message.FollowRequest request) {
-            return kind + " " + of(request.adopted());
-        } else if (message instanceof Message.FollowAnswer answer) {
-            return kind + " " + of(answer.founding().id()) + leader(answer.leader()) + known(answer.knownChosen());
-        } else if (message instanceof Message.Canvass canvass) {
-            return kind + " " + nonce(canvass.nonce()) + known(canvass.knownChosen());
-        } else if (message instanceof Message.CanvassReply reply) {
-            return kind + " " + nonce(reply.nonce()) + (reply.granted() ? " yes" : " no") + promised(reply.promised())
-                    + leader(reply.leader()) + known(reply.knownChosen());
-        } else if (message instanceof Message.Prepare prepare) {
-            return kind + " " + prepare.ballot() + " " + nonce(prepare.attempt()) + " from " + prepare.from();
-        } else if (message instanceof Message.Promise promise) {
-            return kind + " " + promise.ballot() + " " + nonce(promise.attempt()) + " covers " + promise.covered()
-                    + known(promise.knownChosen()) + list("votes", promise.votes()) + list("chosen", promise.chosen());
-        } else if (message instanceof Message.Accept accept) {
-            return kind + " " + of(accept.proposal());
-        } else if (message instanceof Message.Accepted accepted) {
-            return kind + " " + accepted.slots() + "@" + accepted.ballot() + promised(accepted.promised())
-                    + known(accepted.knownChosen());
-        } else if (message instanceof Message.Rejected rejected) {
-            String attempt = rejected.attempt() == 0 ? "" : " " + nonce(rejected.attempt());
-            return kind + " " + rejected.ballot() + attempt + " slot " + rejected.slot() + promised(rejected.promised())
-                    + leader(rejected.leader()) + known(rejected.knownChosen());
-        }
-        return ofLeading(kind, message);
+        return switch (message) {
+            case Message.FoundingGreeting greeting -> kind + " adopted " + of(greeting.adopted());
+            case Message.FoundingOffer offer ->
+                kind + " " + of(offer.founding().id()) + " "
+                        + offer.founding().membership().voters();
+            case Message.FoundingAdopted adopted -> kind + " " + of(adopted.id());
+            case Message.FoundingActivation activation -> kind + " " + of(activation.id());
+            case Message.FoundingRefusal refusal -> kind + " " + of(refusal.id());
+            case Message.FollowRequest request -> kind + " " + of(request.adopted());
+            case Message.FollowAnswer answer ->
+                kind + " " + of(answer.founding().id()) + leader(answer.leader()) + known(answer.knownChosen());
+            case Message.Canvass canvass -> kind + " " + nonce(canvass.nonce()) + known(canvass.knownChosen());
+            case Message.CanvassReply reply ->
+                kind + " " + nonce(reply.nonce()) + (reply.granted() ? " yes" : " no") + promised(reply.promised())
+                        + leader(reply.leader()) + known(reply.knownChosen());
+            case Message.Prepare prepare ->
+                kind + " " + prepare.ballot() + " " + nonce(prepare.attempt()) + " from " + prepare.from();
+            case Message.Promise promise ->
+                kind + " " + promise.ballot() + " " + nonce(promise.attempt()) + " covers " + promise.covered()
+                        + known(promise.knownChosen()) + list("votes", promise.votes())
+                        + list("chosen", promise.chosen());
+            case Message.Accept accept -> kind + " " + of(accept.proposal());
+            case Message.Accepted accepted ->
+                kind + " " + accepted.slots() + "@" + accepted.ballot() + promised(accepted.promised())
+                        + known(accepted.knownChosen());
+            case Message.Rejected rejected -> {
+                String attempt = rejected.attempt() == 0 ? "" : " " + nonce(rejected.attempt());
+                yield kind + " " + rejected.ballot() + attempt + " slot " + rejected.slot()
+                        + promised(rejected.promised()) + leader(rejected.leader()) + known(rejected.knownChosen());
+            }
+            default -> ofLeading(kind, message);
+        };
     }
 
     private String ofLeading(String kind, Message message) {
@@ -112,49 +108,41 @@ final class Wording {
     }
 
     String of(DurableRecord each) {
-        if (each instanceof DurableRecord.Promised promise) {
-            return "promised " + promise.ballot() + " " + nonce(promise.attempt());
-        } else if (each instanceof DurableRecord.Accepted accepted) {
-            return "accepted " + of(accepted.proposal());
-        } else if (each instanceof DurableRecord.Chosen chosen) {
-            return "chosen " + of(chosen.proposal());
-        } else if (each instanceof DurableRecord.KnownChosen mark) {
-            return "known chosen up to " + mark.slot();
-        } else if (each instanceof DurableRecord.FoundingAdopted adopted) {
-            return "adopted founding " + of(adopted.founding().id());
-        } else if (each instanceof DurableRecord.FoundingActivated activated) {
-            return "activated founding " + of(activated.id());
-        }
-        throw new Violation("no wording for " + each);
+        return switch (each) {
+            case DurableRecord.Promised promise -> "promised " + promise.ballot() + " " + nonce(promise.attempt());
+            case DurableRecord.Accepted accepted -> "accepted " + of(accepted.proposal());
+            case DurableRecord.Chosen chosen -> "chosen " + of(chosen.proposal());
+            case DurableRecord.KnownChosen mark -> "known chosen up to " + mark.slot();
+            case DurableRecord.FoundingAdopted adopted ->
+                "adopted founding " + of(adopted.founding().id());
+            case DurableRecord.FoundingActivated activated -> "activated founding " + of(activated.id());
+            default -> throw new Violation("no wording for " + each);
+        };
     }
 
     String of(MemberId self, Notice notice) {
-        if (notice instanceof Notice.LeaderChanged changed) {
-            if (changed.leadsHere()) {
-                return "leads at " + changed.leader();
+        return switch (notice) {
+            case Notice.LeaderChanged changed -> {
+                if (changed.leadsHere()) {
+                    yield "leads at " + changed.leader();
+                }
+                if (changed.leader().owner().equals(self)) {
+                    yield "leads on at " + changed.leader() + ", but takes no commands";
+                }
+                yield changed.leader().isNone() ? "knows no leader" : "follows " + changed.leader();
             }
-            if (changed.leader().owner().equals(self)) {
-                return "leads on at " + changed.leader() + ", but takes no commands";
-            }
-            return changed.leader().isNone() ? "knows no leader" : "follows " + changed.leader();
-        } else if (notice instanceof Notice.TransferStarted began) {
-            return "hands over what it leads at " + began.ballot();
-        } else if (notice instanceof Notice.TransferFinished ended) {
-            return "hand-over to " + (ended.target().isNone() ? "nobody" : ended.target()) + " ends: " + ended.result();
-        } else if (notice instanceof Notice.CommandsRefused refused) {
-            return "refused its session from sequence " + refused.firstSequence() + " on: " + refused.reason();
-        } else if (notice instanceof Notice.CatchUpRead read) {
-            return "reads slots " + read.slots() + " for " + read.to();
-        } else if (notice instanceof Notice.FoundingActivated activated) {
-            return "is active in founding " + of(activated.id());
-        } else if (notice instanceof Notice.FollowsWithoutVote follows) {
-            return "follows founding " + of(follows.id()) + " without a vote";
-        } else if (notice instanceof Notice.MustStop stop) {
-            return "must stop: " + stop.reason();
-        } else if (notice instanceof Notice.Refused refused) {
-            return "is refused by " + refused.by() + " of founding " + of(refused.founding());
-        }
-        throw new Violation("no wording for " + notice);
+            case Notice.TransferStarted began -> "hands over what it leads at " + began.ballot();
+            case Notice.TransferFinished ended ->
+                "hand-over to " + (ended.target().isNone() ? "nobody" : ended.target()) + " ends: " + ended.result();
+            case Notice.CommandsRefused refused ->
+                "refused its session from sequence " + refused.firstSequence() + " on: " + refused.reason();
+            case Notice.CatchUpRead read -> "reads slots " + read.slots() + " for " + read.to();
+            case Notice.FoundingActivated activated -> "is active in founding " + of(activated.id());
+            case Notice.FollowsWithoutVote follows -> "follows founding " + of(follows.id()) + " without a vote";
+            case Notice.MustStop stop -> "must stop: " + stop.reason();
+            case Notice.Refused refused -> "is refused by " + refused.by() + " of founding " + of(refused.founding());
+            default -> throw new Violation("no wording for " + notice);
+        };
     }
 
     /** Formats the envelopes. Consecutive envelopes with the same message share one line. */
@@ -198,7 +186,7 @@ final class Wording {
     }
 
     private String nonce(long nonce) {
-        return nonce == 0 ? "#0" : "#" + nonces.computeIfAbsent(nonce, unused -> nonces.size() + 1);
+        return nonce == 0 ? "#0" : "#" + nonces.computeIfAbsent(nonce, _ -> nonces.size() + 1);
     }
 
     private static String known(long knownChosen) {

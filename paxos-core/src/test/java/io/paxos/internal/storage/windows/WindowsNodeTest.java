@@ -83,8 +83,10 @@ class WindowsNodeTest {
                 cluster.awaitEqualState();
                 cluster.nodes().forEach(node -> node.snapshot().join());
             }
-            cluster.await("the logs are trimmed", () -> cluster.nodes().stream()
-                    .allMatch(node -> DetailedStatus.of(node.status()).floor() > 0));
+            cluster.await(
+                    "the logs are trimmed",
+                    () -> cluster.nodes().stream()
+                            .allMatch(node -> DetailedStatus.of(node.status()).floor() > 0));
 
             cluster.add();
 
@@ -116,8 +118,9 @@ class WindowsNodeTest {
                 node.snapshot().join();
                 codecs.on(node).submit(command).join();
                 node.snapshot().join();
-                cluster.await("the segment is trimmed", () -> namesIn(directory, first)
-                        .isEmpty());
+                cluster.await(
+                        "the segment is trimmed",
+                        () -> namesIn(directory, first).isEmpty());
 
                 cluster.restart(node);
 
@@ -139,8 +142,9 @@ class WindowsNodeTest {
                     add(cluster.leader(), 1);
                     cluster.leader().snapshot().join();
                 }
-                cluster.await("it is deleted", () -> namesIn(cluster.directory(1), oldest)
-                        .isEmpty());
+                cluster.await(
+                        "it is deleted",
+                        () -> namesIn(cluster.directory(1), oldest).isEmpty());
 
                 assertThrows(NoSuchFileException.class, () -> storage.open(oldest));
                 assertEquals(1, namesIn(cluster.directory(1), "deleted-").size());

@@ -87,7 +87,7 @@ public final class ClosedLoop implements Loop {
                 return;
             }
             counters.failed(failure);
-            var unused = timer.schedule(this::sendNext, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(this::sendNext, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

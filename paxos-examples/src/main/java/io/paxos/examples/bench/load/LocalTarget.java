@@ -10,12 +10,12 @@ public record LocalTarget(PaxosNode node, DigestMachine machine) implements Targ
 
     @Override
     public void write(byte[] command, Completion completion) {
-        var unused = node.submit(command).whenComplete((result, failure) -> completion.complete(failure));
+        var _ = node.submit(command).whenComplete((result, failure) -> completion.complete(failure));
     }
 
     @Override
     public void read(Completion completion) {
-        var unused = node.read(ReadLevel.LINEARIZABLE, machine::count)
+        var _ = node.read(ReadLevel.LINEARIZABLE, machine::count)
                 .whenComplete((result, failure) -> completion.complete(failure));
     }
 }

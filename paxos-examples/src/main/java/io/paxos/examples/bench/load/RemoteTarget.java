@@ -12,7 +12,7 @@ public record RemoteTarget(PaxosClient client) implements Target {
 
     @Override
     public void write(byte[] command, Completion completion) {
-        var unused = client.execute(command).whenComplete((outcome, failure) -> {
+        var _ = client.execute(command).whenComplete((outcome, failure) -> {
             boolean applied = outcome instanceof Outcome.Done || outcome instanceof Outcome.DoneResultGone;
             completion.complete(applied ? null : failure == null ? outcome : failure);
         });
@@ -20,7 +20,7 @@ public record RemoteTarget(PaxosClient client) implements Target {
 
     @Override
     public void read(Completion completion) {
-        var unused = client.query(ReadLevel.LINEARIZABLE, QUERY)
+        var _ = client.query(ReadLevel.LINEARIZABLE, QUERY)
                 .whenComplete((result, failure) -> completion.complete(failure));
     }
 }

@@ -151,19 +151,17 @@ final class Chart {
 
     private static void drawMarker(Markup out, int index, double x, double y) {
         String from = "M" + number(x - MARKER_RADIUS) + " ";
-        String pathData =
-                switch (index % 4) {
-                    case 0 -> "";
-                    case 1 ->
-                        from + number(y - MARKER_RADIUS) + " h" + 2 * MARKER_RADIUS + " v" + 2 * MARKER_RADIUS + " h-"
-                                + 2 * MARKER_RADIUS + " z";
-                    case 2 ->
-                        from + number(y + MARKER_RADIUS) + " h" + 2 * MARKER_RADIUS + " L" + point(x, y - MARKER_RADIUS)
-                                + " z";
-                    default ->
-                        from + number(y) + " L" + point(x, y - MARKER_RADIUS) + " L" + point(x + MARKER_RADIUS, y)
-                                + " L" + point(x, y + MARKER_RADIUS) + " z";
-                };
+        String pathData = switch (index % 4) {
+            case 0 -> "";
+            case 1 ->
+                from + number(y - MARKER_RADIUS) + " h" + 2 * MARKER_RADIUS + " v" + 2 * MARKER_RADIUS + " h-"
+                        + 2 * MARKER_RADIUS + " z";
+            case 2 ->
+                from + number(y + MARKER_RADIUS) + " h" + 2 * MARKER_RADIUS + " L" + point(x, y - MARKER_RADIUS) + " z";
+            default ->
+                from + number(y) + " L" + point(x, y - MARKER_RADIUS) + " L" + point(x + MARKER_RADIUS, y) + " L"
+                        + point(x, y + MARKER_RADIUS) + " z";
+        };
         if (pathData.isEmpty()) {
             out.leaf("circle", "class", "mark", "cx", x, "cy", y, "r", MARKER_RADIUS);
         } else {

@@ -36,7 +36,7 @@ record LoadPlots(List<Rounds> groups) {
             Measurement first = group.first();
             String name = first.operationLabel() + " " + first.spec().sizeBytes() + " B"
                     + (first.prefill() > 0 ? ", " + Axis.label((double) first.prefill()) + " in the log" : "");
-            series.computeIfAbsent(name, unused -> new ArrayList<>()).add(group);
+            series.computeIfAbsent(name, _ -> new ArrayList<>()).add(group);
         }
         return series;
     }

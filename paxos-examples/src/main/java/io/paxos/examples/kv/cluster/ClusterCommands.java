@@ -35,16 +35,15 @@ public record ClusterCommands(ClusterId cluster, ClusterRoutes routes) {
     /** Translates {@code CLUSTER subcommand ...}. */
     public Action parse(List<byte[]> arguments) {
         String subcommand = OptionParser.keyword(arguments.get(0));
-        Function<ClientOptions, byte[]> answer =
-                switch (subcommand) {
-                    case "KEYSLOT" -> client -> RespReply.integer(HashSlots.of(arguments.get(1)));
-                    case "MYID" -> client -> RespReply.bulk(idOf(routes.self));
-                    case "INFO" -> client -> client.encodeText(info());
-                    case "SLOTS" -> client -> withMasters(masters -> slots(masters, client));
-                    case "SHARDS" -> client -> withMasters(masters -> shards(masters, client));
-                    case "NODES" -> client -> withMasters(masters -> client.encodeText(nodes(masters)));
-                    default -> null;
-                };
+        Function<ClientOptions, byte[]> answer = switch (subcommand) {
+            case "KEYSLOT" -> client -> RespReply.integer(HashSlots.of(arguments.get(1)));
+            case "MYID" -> client -> RespReply.bulk(idOf(routes.self));
+            case "INFO" -> client -> client.encodeText(info());
+            case "SLOTS" -> client -> withMasters(masters -> slots(masters, client));
+            case "SHARDS" -> client -> withMasters(masters -> shards(masters, client));
+            case "NODES" -> client -> withMasters(masters -> client.encodeText(nodes(masters)));
+            default -> null;
+        };
         if (answer == null) {
             return HandshakeCommands.unknownSubcommand("CLUSTER", CommandTable.texts(arguments));
         }

@@ -207,7 +207,7 @@ public final class ClusterRequests {
         CompletableFuture<byte[]> reply = retries.send(
                 slot, action instanceof Action.Submit, isAlone -> route(action, slot, level, gate, isAlone));
         return action instanceof Action.Once once // an earlier attempt may have taken effect
-                ? reply.thenApply(bytes -> bytes == LogErrors.KEY_MOVED ? OnceErrors.unknown(once.command()) : bytes)
+                ? reply.thenApply(bytes -> LogErrors.isKeyMoved(bytes) ? OnceErrors.unknown(once.command()) : bytes)
                 : reply;
     }
 
@@ -238,7 +238,7 @@ public final class ClusterRequests {
         return sendTo(replica, action, level, gate).handle((bytes, failure) -> {
             byte[] reply = failure == null ? bytes : LogErrors.replyToWrite(failure);
             // The parent's copy of a session is outdated, so its GAP or EXPIRED can be wrong.
-            if (reply == LogErrors.KEY_MOVED
+            if (LogErrors.isKeyMoved(reply)
                     || (action instanceof Action.Once && reply[0] == '-' && !replica.serves(slot))) {
                 return LogErrors.KEY_MOVED;
             }
@@ -290,7 +290,7 @@ public final class ClusterRequests {
             boolean hasMissedKeys = reply[0] != '-'
                     && !replicas.entrySet().stream()
                             .allMatch(each -> each.getValue().servesExactly(each.getKey()));
-            if (reply != LogErrors.KEY_MOVED && !hasMissedKeys) {
+            if (!LogErrors.isKeyMoved(reply) && !hasMissedKeys) {
                 return reply;
             }
             wasInterrupted.set(true);
@@ -317,7 +317,7 @@ public final class ClusterRequests {
             // If the layout lags behind the group, the client may know more than this host.
             if (client.needsRedirect(range.changeEpoch())
                     && !client.onRedirect(range.changeEpoch(), System.nanoTime())) {
-                var unused = client.report(range.changeEpoch());
+                var _ = client.report(range.changeEpoch());
                 return null;
             }
             client.onForeignKey();

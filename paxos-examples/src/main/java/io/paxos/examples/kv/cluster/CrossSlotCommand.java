@@ -15,6 +15,7 @@ import io.paxos.examples.kv.store.Preconditions;
 import io.paxos.model.HashSlots;
 import io.paxos.transaction.TransactionOutcome;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -70,8 +71,9 @@ final class CrossSlotCommand {
         } else {
             partsOf(command).forEach(part -> (part.operation() == Operation.UNCHANGED ? conditions : parts).add(part));
         }
-        parts.stream().flatMap(part -> piecesOf(part).stream()).forEach(piece -> listOf(piece, piecesByTarget)
-                .add(piece.encode()));
+        parts.stream()
+                .flatMap(part -> piecesOf(part).stream())
+                .forEach(piece -> listOf(piece, piecesByTarget).add(piece.encode()));
         piecesByTarget.remove(KeySlots.NONE);
         for (List<byte[]> pieces : piecesByTarget.values()) {
             if (pieces.size() > KvCommand.PARTS_MAX) {
@@ -127,7 +129,7 @@ final class CrossSlotCommand {
         for (int first = 0; first < part.arguments().size(); first += width) {
             pieces.add(new KvCommand(operation, part.arguments().subList(first, first + width)));
         }
-        return pieces;
+        return Collections.unmodifiableList(pieces);
     }
 
     /** Returns the reply to a read, given the answers to its {@link #commands}. */

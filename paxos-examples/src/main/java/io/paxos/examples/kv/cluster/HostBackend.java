@@ -115,7 +115,7 @@ public final class HostBackend implements KvBackend {
         started.runAtRefresh(users::publish);
         GroupGateways.of(host.clients()).register(users);
         new DaemonThread(() -> reportFailure(host, onFailure), "kv-host-end").start();
-        var unused = host.metrics(); // starts the measurements for the figures in INFO
+        var _ = host.metrics(); // starts the measurements for the figures in INFO
         return host;
     }
 

@@ -100,7 +100,7 @@ final class KvReplicas implements AutoCloseable {
     }
 
     private KvReplica observed(KvReplica replica) {
-        var unused = RunningServers.of(replica.node).observe(new NodeTimings() {
+        var _ = RunningServers.of(replica.node).observe(new NodeTimings() {
             @Override
             public void applied(long nanos, int commands) {
                 replica.onApplied();

@@ -118,14 +118,14 @@ final class SplitRetries {
         } catch (Throwable thrown) { // includes errors, because a missing reply would block all later ones
             result = CompletableFuture.failedFuture(thrown);
         }
-        var unused = result.whenComplete(
+        var _ = result.whenComplete(
                 (bytes, failure) -> onEnded(request, failure == null ? bytes : LogErrors.replyToWrite(failure)));
     }
 
     private void onEnded(Request request, byte[] reply) {
         synchronized (this) {
             inFlight--;
-            if (reply == LogErrors.KEY_MOVED && !isOverdue(request)) {
+            if (LogErrors.isKeyMoved(reply) && !isOverdue(request)) {
                 request.hold();
                 if (!isHolding) {
                     isHolding = true;
@@ -151,7 +151,7 @@ final class SplitRetries {
     }
 
     private void pollLater() {
-        var unused = channel.eventLoop().schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = channel.eventLoop().schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void poll() {

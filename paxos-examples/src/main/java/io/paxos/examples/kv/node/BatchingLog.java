@@ -101,14 +101,14 @@ final class BatchingLog implements KvLog {
         }
         if (earlier != null && earlier.batchNumber != readBatchNumber) {
             earlier.waiting.add(() -> {
-                var unused = addRead(read, level, reply);
+                var _ = addRead(read, level, reply);
             });
             return reply;
         }
         if (client != null && earlier == null) {
             Pipeline pipeline = new Pipeline(readBatchNumber, new ArrayList<>());
             pipelines.put(client, pipeline);
-            var unused = reply.whenCompleteAsync(
+            var _ = reply.whenCompleteAsync(
                     (bytes, failure) -> {
                         pipelines.remove(client);
                         pipeline.waiting.forEach(Runnable::run);
@@ -149,7 +149,7 @@ final class BatchingLog implements KvLog {
         readCount = 0;
         readBatchNumber++;
         try {
-            var unused = target.readAll(batch.requests, readLevel)
+            var _ = target.readAll(batch.requests, readLevel)
                     .whenCompleteAsync((results, failure) -> onRead(batch, results, failure), eventLoop);
         } catch (Throwable thrown) { // includes errors, because a missing reply would block all later ones
             batch.fail(thrown);
@@ -176,7 +176,7 @@ final class BatchingLog implements KvLog {
             List<CompletableFuture<byte[]>> results = target.submitAll(batch.requests);
             for (int i = 0; i < results.size(); i++) {
                 CompletableFuture<byte[]> reply = batch.replies.get(i);
-                var unused = results.get(i)
+                var _ = results.get(i)
                         .handle((bytes, failure) ->
                                 failure == null ? reply.complete(bytes) : reply.completeExceptionally(failure));
             }

@@ -67,7 +67,7 @@ public final class KeyEraser {
     }
 
     private void await(CompletableFuture<byte[]> request, KvLog log) {
-        var unused = request.exceptionally(LogErrors::replyToWrite)
+        var _ = request.exceptionally(LogErrors::replyToWrite)
                 .thenAcceptAsync(reply -> onReply(reply, log), eventLoop)
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
@@ -78,7 +78,7 @@ public final class KeyEraser {
 
     private void onReply(byte[] reply, KvLog log) {
         if (reply[0] == '-') {
-            result.complete(hasSubmitted && reply != LogErrors.KEY_MOVED ? someKeysRemain(reply) : reply);
+            result.complete(hasSubmitted && !LogErrors.isKeyMoved(reply) ? someKeysRemain(reply) : reply);
             return;
         }
         if (reply[0] == '*' && reply[4] == '$') { // a group's deletion returns an array too, without a cursor

@@ -33,7 +33,7 @@ public final class LogErrors {
     public static final byte[] REMOVED =
             RespReply.error("CLOSING this node was removed from the cluster, not applied: use a current member");
 
-    /** Marks a request that a split has refused. {@code SplitRetries} compares by identity, and sends it again. */
+    /** Marks a request that a split has refused. {@code SplitRetries} sends it again. See {@link #isKeyMoved}. */
     public static final byte[] KEY_MOVED =
             RespReply.error("TRYAGAIN not applied: a split has paused these keys; see paxos-kv group list");
 
@@ -124,5 +124,10 @@ public final class LogErrors {
     /** The text of an unexpected exception can hold the data of another client, so only the log has it. */
     private static String nameOf(@Nullable Throwable cause) {
         return cause == null ? "no reason" : cause.getClass().getName();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A stored value can have the same bytes.
+    public static boolean isKeyMoved(byte @Nullable [] reply) {
+        return reply == KEY_MOVED;
     }
 }

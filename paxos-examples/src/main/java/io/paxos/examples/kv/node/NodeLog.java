@@ -169,7 +169,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
                 LOG.error("the expiry timer failed, and will run again", e);
             }
         };
-        var unused = started.scheduleWithFixedDelay(guarded, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = started.scheduleWithFixedDelay(guarded, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
         return started;
     }
 
@@ -247,7 +247,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
 
     /** Replaces a {@code TRYAGAIN} error with {@code LOADING} while the node still replays its log. */
     private byte[] explainLoading(byte[] reply) {
-        boolean isLoading = isReplaying() && reply != LogErrors.KEY_MOVED && ErrorCode.of(reply) == ErrorCode.TRYAGAIN;
+        boolean isLoading = isReplaying() && !LogErrors.isKeyMoved(reply) && ErrorCode.of(reply) == ErrorCode.TRYAGAIN;
         return isLoading ? LogErrors.LOADING : reply;
     }
 
@@ -356,7 +356,7 @@ public final class NodeLog implements BatchingLog.Target, AutoCloseable {
     private static int countAnswered(List<Read> reads, List<byte[]> replies) {
         int answered = 0;
         for (int i = 0; i < replies.size(); i++) {
-            boolean isAnswered = replies.get(i).length > 0 && replies.get(i) != LogErrors.KEY_MOVED;
+            boolean isAnswered = replies.get(i).length > 0 && !LogErrors.isKeyMoved(replies.get(i));
             answered += reads.get(i).gate() instanceof ReadRun run ? run.executed() : isAnswered ? 1 : 0;
         }
         return answered;

@@ -162,7 +162,7 @@ public final class OncePool implements AutoCloseable {
     private void keepTicking() {
         if (!ticking) {
             ticking = true;
-            var unused = thread.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = thread.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

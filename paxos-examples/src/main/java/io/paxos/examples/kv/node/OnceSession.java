@@ -230,7 +230,7 @@ final class OnceSession implements SessionReceiver {
 
     private void retryAfterCatchUp(Call call) {
         awaitingCatchUp.add(call);
-        var unused = catchUp.get()
+        var _ = catchUp.get()
                 .whenComplete((nothing, failure) -> ownerThread.execute(() -> {
                     if (!awaitingCatchUp.remove(call)) {
                         return; // already answered

@@ -80,12 +80,11 @@ record CommandDescriptions(Map<String, CommandDefinition> commands, boolean isCl
         boolean repeats = command.layout().endsWith("*");
         int step = repeats ? command.layout().length() - 1 : firstKey;
         boolean hasFixedArity = command.argumentsMin() == command.argumentsMax();
-        String flags =
-                switch (CommandRights.of(name, List.of())) {
-                    case READ -> hasKeys ? "readonly" : "";
-                    case WRITE -> "write";
-                    case ADMIN -> name.startsWith("FLUSH") ? "write" : "admin";
-                };
+        String flags = switch (CommandRights.of(name, List.of())) {
+            case READ -> hasKeys ? "readonly" : "";
+            case WRITE -> "write";
+            case ADMIN -> name.startsWith("FLUSH") ? "write" : "admin";
+        };
         return RespReply.array(List.of(
                 RespReply.bulk(name.toLowerCase(Locale.ROOT)),
                 RespReply.integer((hasFixedArity ? 1 : -1) * (command.argumentsMin() + 1L)),

@@ -205,26 +205,27 @@ public final class KvConnection extends SimpleChannelInboundHandler<RespRequest>
 
     /** Returns whether the action waits for the node, and so keeps its arguments. */
     private boolean execute(Action action, PendingReply reply) {
-        if (action instanceof Action.Answer answer) {
-            reply.answer(answer.reply());
-            closing = answer.close();
-        } else if (action instanceof Action.Reject reject) {
-            reply.answer(RespReply.error(reject.error()));
-        } else if (action instanceof Action.Local local) {
-            reply.answer(local.reply().apply(client));
-        } else if (action instanceof Action.LogIn login) {
-            reply.answer(login.reply().get());
-        } else if (action instanceof Action.Describe describe) {
-            reply.answer(describe.reply().apply(client));
-        } else if (action instanceof Action.Merged merged) {
-            reply.merge = merged.merge();
-            return execute(merged.action(), reply);
-        } else if (action instanceof Action.SetReadLevel setLevel) {
-            readLevel = setLevel.level();
-            reply.answer(OK);
-        } else {
-            enqueue(action, reply);
-            return true;
+        switch (action) {
+            case Action.Answer answer -> {
+                reply.answer(answer.reply());
+                closing = answer.close();
+            }
+            case Action.Reject reject -> reply.answer(RespReply.error(reject.error()));
+            case Action.Local local -> reply.answer(local.reply().apply(client));
+            case Action.LogIn login -> reply.answer(login.reply().get());
+            case Action.Describe describe -> reply.answer(describe.reply().apply(client));
+            case Action.Merged merged -> {
+                reply.merge = merged.merge();
+                return execute(merged.action(), reply);
+            }
+            case Action.SetReadLevel setLevel -> {
+                readLevel = setLevel.level();
+                reply.answer(OK);
+            }
+            default -> {
+                enqueue(action, reply);
+                return true;
+            }
         }
         return false;
     }

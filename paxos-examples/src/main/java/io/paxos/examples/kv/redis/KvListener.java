@@ -49,7 +49,7 @@ public final class KvListener implements AutoCloseable {
     private static final int THREADS = Runtime.getRuntime().availableProcessors() < 4 ? 1 : 2;
 
     private static final int ACCEPT_BACKLOG = 511;
-    private static final long CLOSE_TIMEOUT_MILLIS = 2_000;
+    private static final long CLOSE_TIMEOUT_SECONDS = 2;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
     private static final byte[] TOO_MANY_CLIENTS = RespReply.error(FixedErrors.TOO_MANY_CLIENTS);
 
@@ -71,7 +71,7 @@ public final class KvListener implements AutoCloseable {
     private KvListener(KvConnection.Port port, int clientsMax) {
         this.clientsMax = clientsMax;
         this.port = port;
-        var unused = port.memory().startChecks(eventLoops);
+        var _ = port.memory().startChecks(eventLoops);
     }
 
     /**
@@ -218,14 +218,14 @@ public final class KvListener implements AutoCloseable {
 
     /** Closes the port. Connected clients stay. */
     public void stopAccepting() {
-        serverChannels.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+        serverChannels.close().awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Closes the port and all connections, within a few seconds. Ready replies are written first. */
     @Override
     public void close() {
         stopAccepting();
-        clients.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
-        EventLoops.shutDown(eventLoops, TimeUnit.MILLISECONDS.toSeconds(CLOSE_TIMEOUT_MILLIS));
+        clients.close().awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        EventLoops.shutDown(eventLoops, CLOSE_TIMEOUT_SECONDS);
     }
 }

@@ -33,14 +33,12 @@ public final class NodeRequests {
     }
 
     public static @Nullable KvCommand commandOf(Action action) {
-        if (action instanceof Action.Submit submit) {
-            return submit.command();
-        } else if (action instanceof Action.Read read) {
-            return read.command();
-        } else if (action instanceof Action.Once once) {
-            return once.command().command();
-        }
-        return action instanceof Action.Watch watch ? watch.command() : null;
+        return switch (action) {
+            case Action.Submit submit -> submit.command();
+            case Action.Read read -> read.command();
+            case Action.Once once -> once.command().command();
+            default -> action instanceof Action.Watch watch ? watch.command() : null;
+        };
     }
 
     /** Returns the size of the request, plus the memory that {@link ReplyReservation} reserves for its reply. */
@@ -85,28 +83,21 @@ public final class NodeRequests {
     }
 
     public CompletableFuture<byte[]> send(Action action, ReadLevel level, KvLog.ReadGate gate) {
-        if (action instanceof Action.Read read) {
-            return log.read(read.command(), level, gate);
-        } else if (action instanceof Action.Submit submit) {
-            return writes.submit(submit.command(), channel.eventLoop());
-        } else if (action instanceof Action.Once once) {
-            return writes.submitOnce(once.command(), channel.eventLoop());
-        } else if (action instanceof Action.Watch watch) {
-            return watch(watch.command()).thenApply(result -> MultiBlock.onWatched(watch, result));
-        } else if (action instanceof Action.Commit commit) {
-            return writes.submit(commit.command().get(), channel.eventLoop());
-        } else if (action instanceof Action.Flush) {
-            return KeyEraser.erase(List.of(log), false, channel.eventLoop());
-        } else if (action instanceof Action.TransferLeadership transfer) {
-            return shared.transferLeadership(transfer.target());
-        } else if (action instanceof Action.UseLayout use) {
-            return shared.withLayout(layout -> use.command().apply(layout, channel));
-        } else if (action instanceof Action.ListMembers) {
-            return shared.withMembers(RedisMembers::list);
-        } else if (action instanceof Action.ChangeMembers change) {
-            return shared.withMembers(members -> members.change(change.request(), channel));
-        }
-        throw new IllegalStateException("not an action for the node: " + action);
+        return switch (action) {
+            case Action.Read read -> log.read(read.command(), level, gate);
+            case Action.Submit submit -> writes.submit(submit.command(), channel.eventLoop());
+            case Action.Once once -> writes.submitOnce(once.command(), channel.eventLoop());
+            case Action.Watch watch -> watch(watch.command()).thenApply(result -> MultiBlock.onWatched(watch, result));
+            case Action.Commit commit -> writes.submit(commit.command().get(), channel.eventLoop());
+            case Action.Flush _ -> KeyEraser.erase(List.of(log), false, channel.eventLoop());
+            case Action.TransferLeadership transfer -> shared.transferLeadership(transfer.target());
+            case Action.UseLayout use ->
+                shared.withLayout(layout -> use.command().apply(layout, channel));
+            case Action.ListMembers _ -> shared.withMembers(RedisMembers::list);
+            case Action.ChangeMembers change ->
+                shared.withMembers(members -> members.change(change.request(), channel));
+            default -> throw new IllegalStateException("not an action for the node: " + action);
+        };
     }
 
     private CompletableFuture<byte[]> watch(KvCommand command) {

@@ -105,6 +105,7 @@ sealed class PendingReply implements KvLog.ReadGate permits ReadRun {
     }
 
     /** Records the outcome of a request to the node: a reply, a failure, or a deferred read. */
+    @SuppressWarnings("ReferenceEquality") // The marker is one instance.
     void complete(byte @Nullable [] bytes, @Nullable Throwable failure) {
         if (bytes == DEFERRED) {
             defer();

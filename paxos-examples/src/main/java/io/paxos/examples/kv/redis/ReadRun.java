@@ -94,6 +94,7 @@ public final class ReadRun extends PendingReply {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // The marker is one instance.
     synchronized void complete(byte @Nullable [] bytes, @Nullable Throwable failure) {
         confirmed = bytes == EXECUTED ? results.size() : dropUnconfirmed();
         if (confirmed < commands.size()) {

@@ -66,7 +66,7 @@ public final class Saves {
             isBusy |= status.isTakingSnapshot();
             if (!status.isTakingSnapshot() && status.applied() > 0) {
                 hasStarted = true;
-                var unused = node.snapshot().whenComplete((slot, failure) -> {
+                var _ = node.snapshot().whenComplete((slot, failure) -> {
                     if (failure != null) {
                         LOG.warn("BGSAVE took no snapshot: {}", failure.toString());
                     }

@@ -95,7 +95,7 @@ final class UnixTimeWrites {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         held.add(new Held(write, refusal, reply));
         if (held.size() == 1) {
-            var unused = start(() -> probeLog(command.keys().get(0)))
+            var _ = start(() -> probeLog(command.keys().get(0)))
                     .exceptionally(LogErrors::replyToRead)
                     .thenCompose(probeReply -> awaitClock(probeReply, CLOCK_WAITS_MAX))
                     .thenAcceptAsync(this::release, eventLoop);
@@ -126,7 +126,7 @@ final class UnixTimeWrites {
             } else if (now.isEmpty()) {
                 each.reply.complete(each.refusal.apply(UNCONFIRMED_CLOCK));
             } else {
-                var unused = start(() -> each.write.apply(now.get().toEpochMilli()))
+                var _ = start(() -> each.write.apply(now.get().toEpochMilli()))
                         .exceptionally(LogErrors::replyToWrite)
                         .thenAccept(each.reply::complete);
             }
@@ -140,6 +140,6 @@ final class UnixTimeWrites {
 
     /** A split can refuse the probe. The read has still found a leader. */
     private static boolean isError(byte[] reply) {
-        return reply[0] == '-' && reply != LogErrors.KEY_MOVED;
+        return reply[0] == '-' && !LogErrors.isKeyMoved(reply);
     }
 }

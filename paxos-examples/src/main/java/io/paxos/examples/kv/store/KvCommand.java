@@ -4,6 +4,7 @@ package io.paxos.examples.kv.store;
 import io.paxos.examples.kv.LongCommands;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -247,7 +248,7 @@ public record KvCommand(Operation operation, List<byte[]> arguments) {
                 return List.of(); // a corrupt transaction has no effect
             }
         }
-        return keys;
+        return Collections.unmodifiableList(keys);
     }
 
     private boolean erasesInGroup() {

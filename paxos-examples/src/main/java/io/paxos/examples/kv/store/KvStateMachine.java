@@ -84,11 +84,10 @@ public sealed class KvStateMachine
 
     /** Returns the keys of a read if only their commands can change its reply. Any command can expire a key. */
     public List<byte[]> keysThatDecide(KvCommand read) {
-        List<byte[]> keys =
-                switch (read.operation()) {
-                    case GET, MGET, EXISTS, STRLEN, TYPE, TTL, PTTL -> read.keys();
-                    default -> List.of();
-                };
+        List<byte[]> keys = switch (read.operation()) {
+            case GET, MGET, EXISTS, STRLEN, TYPE, TTL, PTTL -> read.keys();
+            default -> List.of();
+        };
         return keys.stream().allMatch(key -> keyspace.deadlineOf(key) == Keyspace.NEVER) ? keys : List.of();
     }
 

@@ -49,8 +49,7 @@ final class SpaceReclaimer implements EndpointStatus {
     synchronized void add(DiskKvStateMachine store) {
         if (hasThread && timer == null) {
             timer = Executors.newSingleThreadScheduledExecutor(task -> new DaemonThread(task, "kv-reclaimer"));
-            var unused =
-                    timer.scheduleWithFixedDelay(this::runRound, ROUND_MILLIS, ROUND_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = timer.scheduleWithFixedDelay(this::runRound, ROUND_MILLIS, ROUND_MILLIS, TimeUnit.MILLISECONDS);
         }
         stores.put(store, new CompactionSchedule());
     }

@@ -55,7 +55,7 @@ class BatchingLogTest {
         public CompletableFuture<List<byte[]>> readAll(List<BatchingLog.Read> reads, ReadLevel level) {
             String name = level.equals(ReadLevel.LOCAL) ? "local" : "linearizable";
             List<byte[]> keys = keysOf(name, reads.stream().map(BatchingLog.Read::command));
-            return readsRun.thenApply(unused -> keys);
+            return readsRun.thenApply(_ -> keys);
         }
 
         @Override
@@ -223,7 +223,7 @@ class BatchingLogTest {
             }
         };
         for (int i = 0; i < 4; i++) {
-            var unused = log.read(KvCommand.of(Operation.GET, new byte[] {'r'}), ReadLevel.LOCAL, halfABatch);
+            var _ = log.read(KvCommand.of(Operation.GET, new byte[] {'r'}), ReadLevel.LOCAL, halfABatch);
         }
         runLoop();
 

@@ -233,16 +233,13 @@ class CommandTableTest {
     }
 
     private String answer(Action action) {
-        byte[] reply;
-        if (action instanceof Action.Reject reject) {
-            reply = RespReply.error(reject.error());
-        } else if (action instanceof Action.Local local) {
-            reply = local.reply().apply(client);
-        } else if (action instanceof Action.Describe describe) {
-            reply = describe.reply().apply(client);
-        } else {
-            reply = assertInstanceOf(Action.Answer.class, action).reply();
-        }
+
+        byte[] reply = switch (action) {
+            case Action.Reject reject -> RespReply.error(reject.error());
+            case Action.Local local -> local.reply().apply(client);
+            case Action.Describe describe -> describe.reply().apply(client);
+            default -> assertInstanceOf(Action.Answer.class, action).reply();
+        };
         return new String(reply, StandardCharsets.ISO_8859_1).replace("\r\n", " ");
     }
 

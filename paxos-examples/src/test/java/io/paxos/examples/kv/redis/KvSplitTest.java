@@ -211,7 +211,7 @@ class KvSplitTest {
             PaxosNode replica = hosts.host(host).group(1).orElseThrow().node();
             replica.read(ReadLevel.LINEARIZABLE, () -> true).join();
             CompletableFuture<Boolean> isBlocked = new CompletableFuture<>();
-            var unused = CompletableFuture.runAsync(
+            var _ = CompletableFuture.runAsync(
                     () -> replica.read(ReadLevel.LOCAL, () -> isBlocked.complete(true) && mayFork.join())
                             .join(),
                     task -> new Thread(task).start());
@@ -272,7 +272,7 @@ class KvSplitTest {
 
         @Override
         public void close() {
-            var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
         }
     }
 

@@ -95,7 +95,7 @@ class ReadRunTest {
         assertTrue(memory.bytes() < 1_000, "the client holds " + memory.bytes());
         executedReads = 0;
         send("GET large\n".repeat(LARGE_IN_BUDGET + 1));
-        var unused = inFlight.element().work.get();
+        var _ = inFlight.element().work.get();
         assertEquals(LARGE_IN_BUDGET, executedReads);
         channel.finishAndReleaseAll();
     }
@@ -228,7 +228,7 @@ class ReadRunTest {
     @Test
     void eachReadOfAFailedRunGetsTheErrorAndIsCounted() {
         send("GET large\nGET k\nSTRLEN k\nPING\n");
-        var unused = inFlight.element().work.get();
+        var _ = inFlight.element().work.get();
 
         assertEquals("-OVERLOADED x\r\n".repeat(3) + "+PONG\r\n", end(Refusals.Limit.IN_FLIGHT.refusal("x")));
         assertEquals(3, port.refusals().count(Refusals.Limit.IN_FLIGHT));
@@ -259,7 +259,7 @@ class ReadRunTest {
     @Test
     void onlyTheLastExecutionOfARunCounts() {
         send("GET large\nGET k\n");
-        var unused = inFlight.element().work.get();
+        var _ = inFlight.element().work.get();
         store.execute(KvCommand.of(Operation.DEL, "k".getBytes(ISO_8859_1)));
 
         assertEquals("L$-1\r\n", shortened(runNext()));
@@ -270,7 +270,7 @@ class ReadRunTest {
         send("GET large\n");
         duringRead = () -> assertEquals("-TRYAGAIN late\r\n", end(TIMEOUT));
 
-        var unused = inFlight.element().work.get();
+        var _ = inFlight.element().work.get();
 
         duringRead = () -> {};
     }
@@ -281,7 +281,7 @@ class ReadRunTest {
         Request late = inFlight.element();
         assertEquals("-TRYAGAIN late\r\n".repeat(2), end(TIMEOUT));
 
-        var unused = late.work.get();
+        var _ = late.work.get();
         assertEquals(0, executedReads);
     }
 }

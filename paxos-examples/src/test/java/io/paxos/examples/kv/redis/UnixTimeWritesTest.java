@@ -87,7 +87,7 @@ class UnixTimeWritesTest {
     }
 
     private void submit(KvCommand command) {
-        var unused = writes.submit(command, Runnable::run);
+        var _ = writes.submit(command, Runnable::run);
     }
 
     private void assertLogged(KvCommand... expected) {

@@ -255,8 +255,9 @@ class KvStoreTest {
         }
         assertEquals(
                 reason,
-                assertThrows(IOException.class, () -> store.keyspace()
-                                .restore(new DataInputStream(new ByteArrayInputStream(bytes))))
+                assertThrows(
+                                IOException.class,
+                                () -> store.keyspace().restore(new DataInputStream(new ByteArrayInputStream(bytes))))
                         .getMessage());
     }
 

@@ -55,7 +55,7 @@ final class AdminRoutes implements HttpConnection.Routes {
     }
 
     AdminSubject attach(PaxosServer server) {
-        var unused = RunningServers.of(server); // Refuses a fake now, and not at the first request.
+        var _ = RunningServers.of(server); // Refuses a fake now, and not at the first request.
         boolean needsTimers = settings.metrics() == null;
         AdminSubject subject = server instanceof PaxosHost<?> host
                 ? AttachedHost.of(host, needsTimers)

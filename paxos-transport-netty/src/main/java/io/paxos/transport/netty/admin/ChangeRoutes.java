@@ -107,19 +107,22 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
     /** Lists the members, hosts, groups or transactions. Any client may do that. */
     static CompletableFuture<HttpReply> list(AdminPath path, @Nullable AdminSubject subject) {
         CompletableFuture<Optional<MemberListing>> listing;
-        if (subject == null) {
-            listing = CompletableFuture.completedFuture(Optional.empty());
-        } else if (subject instanceof AttachedNode node && path == AdminPath.MEMBERS) {
-            listing = node.members().list();
-        } else if (subject instanceof AttachedHost host && path != AdminPath.MEMBERS) {
-            listing = switch (path) {
-                case HOSTS -> host.layout().listHosts();
-                case GROUPS -> host.layout().listGroups();
-                default -> host.layout().listTransactions();
-            };
-        } else {
-            MemberReply refusal = subject instanceof AttachedHost ? MemberReply.HAS_GROUPS : MemberReply.HAS_ONE_LOG;
-            return replyOf(refusal).allowingPost().now();
+        switch (subject) {
+            case AttachedNode node
+            when path == AdminPath.MEMBERS -> listing = node.members().list();
+            case AttachedHost host
+            when path != AdminPath.MEMBERS ->
+                listing = switch (path) {
+                    case HOSTS -> host.layout().listHosts();
+                    case GROUPS -> host.layout().listGroups();
+                    default -> host.layout().listTransactions();
+                };
+            case null -> listing = CompletableFuture.completedFuture(Optional.empty());
+            default -> {
+                MemberReply refusal =
+                        subject instanceof AttachedHost ? MemberReply.HAS_GROUPS : MemberReply.HAS_ONE_LOG;
+                return replyOf(refusal).allowingPost().now();
+            }
         }
         return listing.thenApply(found -> found.map(each -> HttpReply.text("200 OK", String.join("\n", each.lines())))
                 .orElseGet(() -> replyOf(MemberReply.NOT_A_MEMBER))
@@ -127,13 +130,12 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
     }
 
     private static HttpReply replyOf(MemberReply reply) {
-        String status =
-                switch (reply.kind()) {
-                    case DONE -> "200 OK";
-                    case REFUSED -> "409 Conflict";
-                    case OPEN -> "504 Gateway Timeout";
-                    case UNAVAILABLE -> "503 Service Unavailable";
-                };
+        String status = switch (reply.kind()) {
+            case DONE -> "200 OK";
+            case REFUSED -> "409 Conflict";
+            case OPEN -> "504 Gateway Timeout";
+            case UNAVAILABLE -> "503 Service Unavailable";
+        };
         return HttpReply.text(status, reply.text());
     }
 
@@ -205,7 +207,7 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
         }
         LOG.info("{}: {} requests a snapshot", self, client);
         for (CompletableFuture<Long> snapshot : snapshots) {
-            var unused = snapshot.whenComplete((slot, failure) -> {
+            var _ = snapshot.whenComplete((slot, failure) -> {
                 if (failure != null) {
                     LOG.warn("{}: the requested snapshot failed: {}", self, failure.toString());
                 }

@@ -48,9 +48,10 @@ final class FailedCommandRoutes {
 
     private static HttpReply show(AdminSubject subject, int group, String client) {
         StringJoiner text = new StringJoiner("\n\n");
-        waitingIn(subject).forEach((number, node) -> node.failedCommand()
-                .filter(failed -> group == 0 || group == number)
-                .ifPresent(failed -> text.add(FailedCommandText.of(number, failed, group == number))));
+        waitingIn(subject)
+                .forEach((number, node) -> node.failedCommand()
+                        .filter(failed -> group == 0 || group == number)
+                        .ifPresent(failed -> text.add(FailedCommandText.of(number, failed, group == number))));
         AUDIT.info("{}: {} requests the failed command", subject.node().node(), client);
         return text.length() > 0
                 ? HttpReply.text("200 OK", text.toString())
@@ -78,12 +79,11 @@ final class FailedCommandRoutes {
                 node.node(),
                 client,
                 body.group().strip());
-        var skipped =
-                switch (Objects.toString(body.group("scope"), "").strip().toUpperCase(Locale.ROOT)) {
-                    case "FORCE" -> node.forceSkipCommand(position, body.group(2));
-                    case "SERIES" -> node.skipCommandSeries(position, body.group(2));
-                    default -> node.skipCommand(position, body.group(2));
-                };
+        var skipped = switch (Objects.toString(body.group("scope"), "").strip().toUpperCase(Locale.ROOT)) {
+            case "FORCE" -> node.forceSkipCommand(position, body.group(2));
+            case "SERIES" -> node.skipCommandSeries(position, body.group(2));
+            default -> node.skipCommand(position, body.group(2));
+        };
         return skipped.handle((none, failure) -> {
             if (failure == null) {
                 return HttpReply.text("200 OK", "the cluster has skipped the command at position " + position);

@@ -35,7 +35,7 @@ final class ReplyThread {
     }
 
     void everySecond(Runnable work) {
-        var unused = executor.scheduleWithFixedDelay(work, 0, 1, TimeUnit.SECONDS);
+        var _ = executor.scheduleWithFixedDelay(work, 0, 1, TimeUnit.SECONDS);
     }
 
     void close() {

@@ -4,7 +4,6 @@ package io.paxos.transport.netty.client;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -157,7 +156,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
                         acceptedChannels.add(channel);
                         if (context.isClosed() || channel.eventLoop().isShuttingDown()) {
                             // The endpoint was closed between accepting this connection and registering it.
-                            ChannelFuture unused = channel.close();
+                            var _ = channel.close();
                             return;
                         }
                         KeepAlive.CLIENTS.applyTo(channel);
@@ -246,7 +245,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         EventLoops.executeUnlessShutDown(channel.eventLoop(), () -> {
             EndpointConnection connection = channel.pipeline().get(EndpointConnection.class);
             if (connection == null) {
-                ChannelFuture unused = channel.close();
+                var _ = channel.close();
             } else {
                 connection.sendClosing();
             }

@@ -424,7 +424,7 @@ final class SocketClient implements PaxosClient {
         }
         CompletableFuture<Void> closed = loop.close(timeout);
         if (loop.isOnEventLoop()) {
-            var unused = closed.thenRun(loop::shutDown);
+            var _ = closed.thenRun(loop::shutDown);
             return;
         }
         CallbackDispatcher.beforeBlocking();

@@ -56,7 +56,7 @@ record BundleContent(String origin, SslBundle bundle) {
             if (keys != null
                     && (bundle.getKey().getAlias() != null
                             || !aliasesOfKeys(keys).isEmpty())) {
-                var unused = keyIn(keys);
+                var _ = keyIn(keys);
             }
             KeyStore trusted = bundle.getStores().getTrustStore();
             checkIo(trusted == null || hasCertificate(trusted), emptyTruststore());

@@ -24,7 +24,7 @@ record BundleSource(SslBundles bundles, String name, boolean isForMembers)
     static BundleSource of(BeanFactory beans, String name, boolean isForMembers) {
         SslBundles bundles = beans.getBeanProvider(SslBundles.class).getIfAvailable(DefaultSslBundleRegistry::new);
         var source = new BundleSource(bundles, name, isForMembers);
-        var unused = source.bundle();
+        var _ = source.bundle();
         // Without a handler, Spring warns at each update that the bundle's user cannot reload it.
         bundles.addBundleUpdateHandler(name, updated -> {});
         return source;

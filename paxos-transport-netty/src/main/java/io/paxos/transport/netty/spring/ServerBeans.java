@@ -156,7 +156,7 @@ final class ServerBeans {
         if (!(machines.getIfUnique() instanceof TableMachine machine)) {
             return null;
         }
-        server.ifAvailable(unused -> {}); // Spring then closes the users of the tables before the node.
+        server.ifAvailable(_ -> {}); // Spring then closes the users of the tables before the node.
         return machine.tablesAfter(lifecycle::startServer);
     }
 

@@ -199,8 +199,9 @@ class AdminAccessTest {
     void missingCertificateIsRefusedAtOnce() {
         Path missing = directory.resolve("missing.pem");
 
-        var refused = assertThrows(IllegalArgumentException.class, () -> AdminServer.on("127.0.0.1", 0)
-                .tls(missing, missing));
+        var refused = assertThrows(
+                IllegalArgumentException.class,
+                () -> AdminServer.on("127.0.0.1", 0).tls(missing, missing));
 
         assertTrue(refused.getMessage().startsWith("tls: " + missing), refused.getMessage());
     }

@@ -107,8 +107,9 @@ class AdminChangesTest {
     void aMissingVariableIsNoSecret() {
         for (String text :
                 Arrays.asList(null, "${PAXOS_ADMIN_SECRET}", "$(PAXOS_ADMIN_SECRET)", "$PAXOS_ADMIN_SECRET")) {
-            var refusal = assertThrows(IllegalArgumentException.class, () -> AdminServer.on("::1", 0)
-                    .secret(text));
+            var refusal = assertThrows(
+                    IllegalArgumentException.class,
+                    () -> AdminServer.on("::1", 0).secret(text));
             assertTrue(refusal.getMessage().endsWith("set its variable"), refusal::toString);
         }
     }
@@ -116,8 +117,9 @@ class AdminChangesTest {
     @Test
     void aWeakSecretIsRefusedAndNotQuoted() {
         for (String weak : List.of("", "hunter2", "two words are no secret")) {
-            var refusal = assertThrows(IllegalArgumentException.class, () -> AdminServer.on("::1", 0)
-                    .secret(weak));
+            var refusal = assertThrows(
+                    IllegalArgumentException.class,
+                    () -> AdminServer.on("::1", 0).secret(weak));
             assertTrue(refusal.getMessage().startsWith("secret: must be 16 to 1,024"), refusal::toString);
             assertTrue(weak.isEmpty() || !refusal.getMessage().contains(weak));
         }
@@ -127,8 +129,9 @@ class AdminChangesTest {
     void neitherPartOfTheClusterSecretCanBeTheAdminSecret() throws IOException {
         String secret = ClusterSecret.generate();
         for (String part : List.of(secret, ClusterSecret.parse("test", secret).publicPart())) {
-            var refusal = assertThrows(IllegalArgumentException.class, () -> AdminServer.on("::1", 0)
-                    .secret(part));
+            var refusal = assertThrows(
+                    IllegalArgumentException.class,
+                    () -> AdminServer.on("::1", 0).secret(part));
             assertTrue(refusal.getMessage().startsWith("secret: this is the cluster's secret"), refusal::toString);
         }
     }

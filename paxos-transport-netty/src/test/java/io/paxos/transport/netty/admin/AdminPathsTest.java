@@ -79,7 +79,7 @@ class AdminPathsTest {
                 .voters(1)
                 .configure(node -> node.onFailedCommand(policy))
                 .start()) {
-            var unused = cluster.node(1).submit((CARD + ESCAPE).getBytes(UTF_8));
+            var _ = cluster.node(1).submit((CARD + ESCAPE).getBytes(UTF_8));
             cluster.await("the command fails", () -> showsFailure(cluster.node(1)));
 
             checkPaths(cluster.node(1), policy);
@@ -94,7 +94,7 @@ class AdminPathsTest {
                 .groups(2)
                 .configure(host -> host.replicas(1).eachReplica(replica -> replica.onFailedCommand(policy)))
                 .start()) {
-            var unused = cluster.host(1).log(1).submit((CARD + ESCAPE).getBytes(UTF_8));
+            var _ = cluster.host(1).log(1).submit((CARD + ESCAPE).getBytes(UTF_8));
             cluster.await("the command fails", () -> showsFailure(cluster.host(1)));
 
             checkPaths(cluster.host(1), policy);

@@ -96,8 +96,9 @@ class AdminServerTest {
     }
 
     private void await(String path, int code, String text) {
-        eventually(path + " answers " + code + " " + text, () -> HttpAnswer.get(port, path)
-                .is(code, text));
+        eventually(
+                path + " answers " + code + " " + text,
+                () -> HttpAnswer.get(port, path).is(code, text));
     }
 
     private Socket send(String request) throws IOException {
@@ -186,7 +187,7 @@ class AdminServerTest {
                     throw new IllegalStateException("planted");
                 });
             }
-            var unused = cluster.node(1).execute(new byte[1], TIMEOUT);
+            var _ = cluster.node(1).execute(new byte[1], TIMEOUT);
             cluster.await("n3 waits", () -> cluster.node(3).failedCommand().isPresent());
 
             await("/restartable", 503, "the voter n3 is connected, but could not take over");

@@ -103,9 +103,12 @@ class HostPageBrowserTest {
         try (HttpListener listener = new HttpListener()) {
             InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
             AdminTls noTls = new AdminTls(new Address("127.0.0.1", 0), null);
-            int port = listener.bind(address, noTls, host -> true, (request, client) -> HttpReply.ok(
-                                    "text/html", cluster.page(request.path()))
-                            .now())
+            int port = listener.bind(
+                            address,
+                            noTls,
+                            host -> true,
+                            (request, client) -> HttpReply.ok("text/html", cluster.page(request.path()))
+                                    .now())
                     .getPort();
             browser.open(port, "/", DESKTOP_PIXELS);
             long elements = number("document.querySelectorAll('*').length");

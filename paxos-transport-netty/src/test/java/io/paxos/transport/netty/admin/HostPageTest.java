@@ -95,15 +95,18 @@ class HostPageTest {
                     List.of("hosts [n3] cannot be reached: start them, or run host replace with a new host");
             cluster.await("one reason names n3", () -> host.health().reasons().equals(once));
             // An election can add a reason for a moment.
-            cluster.await("the page has that reason", () -> text(admin, "/")
-                    .contains("one more host failure can stop all 2 groups " + once.get(0)));
+            cluster.await(
+                    "the page has that reason",
+                    () -> text(admin, "/").contains("one more host failure can stop all 2 groups " + once.get(0)));
 
             cluster.kill(cluster.host(2));
-            cluster.await("n1 advises no change", () -> host.health()
-                    .reasons()
-                    .containsAll(List.of(
-                            "placement: no leader is known",
-                            "hosts [n2, n3] cannot be reached: start them, or check the network")));
+            cluster.await(
+                    "n1 advises no change",
+                    () -> host.health()
+                            .reasons()
+                            .containsAll(List.of(
+                                    "placement: no leader is known",
+                                    "hosts [n2, n3] cannot be reached: start them, or check the network")));
             cluster.await("the page suspects n1", () -> text(admin, "/").contains("n1 may be cut off"));
         }
     }

@@ -108,8 +108,9 @@ class ClientCommitTimeTest {
                             .address("127.0.0.1", first.localAddress().getPort())
                             .address("127.0.0.1", second.localAddress().getPort())
                             .connect()) {
-                Stream.of(ANN, BOB, ANN, BOB, ANN, BOB).forEach(account -> client.submit(Accounts.add(account, 1))
-                        .join());
+                Stream.of(ANN, BOB, ANN, BOB, ANN, BOB)
+                        .forEach(account ->
+                                client.submit(Accounts.add(account, 1)).join());
 
                 assertEquals(List.copyOf(new TreeSet<>(times)), times);
                 assertFalse(client.presentTime().isBefore(times.get(5)));

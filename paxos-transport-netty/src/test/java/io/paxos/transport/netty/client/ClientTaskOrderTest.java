@@ -57,7 +57,7 @@ class ClientTaskOrderTest {
     @Test
     void readIsAnsweredAtEachStageOfClosing() {
         CompletableFuture<?> beforeClose = submitRead();
-        var unused = loop.close(Duration.ZERO);
+        var _ = loop.close(Duration.ZERO);
         CompletableFuture<?> beforeEnd = submitRead();
         runTasks();
         assertClosed(beforeClose);

@@ -310,8 +310,9 @@ class ClosedEndpointTest {
     void secretInPlaceOfAFileIsNotShown() {
         assertEquals(
                 "trustFile: no such file; expected the name of a file, and not its content",
-                assertThrows(IllegalArgumentException.class, () -> PaxosClient.builder()
-                                .trustFile(Path.of(secret)))
+                assertThrows(
+                                IllegalArgumentException.class,
+                                () -> PaxosClient.builder().trustFile(Path.of(secret)))
                         .getMessage());
     }
 

@@ -145,9 +145,11 @@ class ConnectingTest {
     @Test
     void bindFailureNamesAnUnknownHost() {
         // A malformed IPv6 literal fails without a request to a name server.
-        IOException failed = assertThrows(IOException.class, () -> NettyClientEndpoint.on("[nowhere]", 7400)
-                .gateway(cluster.node(1))
-                .start());
+        IOException failed = assertThrows(
+                IOException.class,
+                () -> NettyClientEndpoint.on("[nowhere]", 7400)
+                        .gateway(cluster.node(1))
+                        .start());
         assertEquals("cannot bind [nowhere]:7400: unknown host", failed.getMessage());
     }
 

@@ -153,7 +153,8 @@ class DeclaredReleaseTest {
                         .start();
                 PaxosClient client = clientOf(endpoint).connect()) {
             var denial = assertThrows(
-                    CompletionException.class, () -> client.query(ReadLevel.LINEARIZABLE, ReleaseQuery.demandOf(2))
+                    CompletionException.class,
+                    () -> client.query(ReadLevel.LINEARIZABLE, ReleaseQuery.demandOf(2))
                             .join());
 
             assertTrue(denial.getMessage().contains("a command"), denial::getMessage);
@@ -239,7 +240,7 @@ class DeclaredReleaseTest {
                 var endpoint = serve(cluster);
                 PaxosClient client =
                         clientOf(endpoint).keys(new Accounts()::keys).connect()) {
-            var unused = cluster.host(1).log(2).submit(("add " + IN_OLD + " much").getBytes(UTF_8));
+            var _ = cluster.host(1).log(2).submit(("add " + IN_OLD + " much").getBytes(UTF_8));
             cluster.await(
                     "group 2 has failed", () -> !cluster.host(1).waitingGroups().isEmpty());
             assertEquals(1, balanceAfter(client, Accounts.add(IN_NEW, 1)));
@@ -266,7 +267,7 @@ class DeclaredReleaseTest {
                 var endpoint = serve(cluster);
                 PaxosClient client =
                         clientOf(endpoint).keys(new Accounts()::keys).connect()) {
-            var unused = cluster.host(1).log(2).submit(("add " + IN_OLD + " much").getBytes(UTF_8));
+            var _ = cluster.host(1).log(2).submit(("add " + IN_OLD + " much").getBytes(UTF_8));
             cluster.await(
                     "group 2 has failed", () -> !cluster.host(1).waitingGroups().isEmpty());
             assertEquals(1, balanceAfter(client, Accounts.add(IN_NEW, 1)));

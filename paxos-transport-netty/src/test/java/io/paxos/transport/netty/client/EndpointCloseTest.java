@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.endpoint.SilentGateway;
@@ -80,7 +79,7 @@ class EndpointCloseTest {
     void connectionOnAStoppingLoopIsClosed() throws Exception {
         NettyClientEndpoint endpoint = serve();
         try (Socket client = connectedOnItsWay(endpoint)) {
-            Future<?> unused = group.shutdownGracefully(0, 5, TimeUnit.SECONDS);
+            var _ = group.shutdownGracefully(0, 5, TimeUnit.SECONDS);
             held.countDown();
             assertTrue(group.awaitTermination(5, TimeUnit.SECONDS));
             assertEquals(-1, client.getInputStream().read());

@@ -49,7 +49,7 @@ public final class FakeCluster implements AutoCloseable {
         for (int i = 1; i <= size; i++) {
             nodes.add(new Node(new NodeId(i)));
         }
-        ScheduledFuture<?> unused = thread.scheduleAtFixedRate(this::turn, 1, 1, TimeUnit.MILLISECONDS);
+        ScheduledFuture<?> _ = thread.scheduleAtFixedRate(this::turn, 1, 1, TimeUnit.MILLISECONDS);
     }
 
     private void turn() {

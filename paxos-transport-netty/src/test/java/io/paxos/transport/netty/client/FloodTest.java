@@ -168,7 +168,7 @@ final class FloodTest {
         List<String> wrong = Collections.synchronizedList(new ArrayList<>());
         Thread caller = Thread.currentThread();
         for (int i = 0; i < COMMANDS; i++) {
-            var unused = log.execute(new byte[10], TIMEOUT).thenAccept(outcome -> {
+            var _ = log.execute(new byte[10], TIMEOUT).thenAccept(outcome -> {
                 boolean wasQueued = Thread.currentThread() != caller;
                 if (outcome instanceof Outcome.Done done && done.result().length == RESULT_BYTES) {
                     results.incrementAndGet();
@@ -212,7 +212,7 @@ final class FloodTest {
     private static void submitUntilRefused(ReplicatedLog log, CompletableFuture<String> refusal) {
         Thread caller = Thread.currentThread();
         while (!refusal.isDone()) {
-            var unused = log.execute(new byte[10], TIMEOUT).thenAccept(outcome -> {
+            var _ = log.execute(new byte[10], TIMEOUT).thenAccept(outcome -> {
                 if (Thread.currentThread() != caller) {
                     refusal.join();
                 } else if (outcome instanceof Outcome.Refused refused) {
@@ -227,7 +227,7 @@ final class FloodTest {
         var answers = new AtomicInteger();
         var ended = new CountDownLatch(COMMANDS);
         for (int i = 0; i < COMMANDS; i++) {
-            var unused = log.query(ReadLevel.LINEARIZABLE, new byte[1], TIMEOUT).whenComplete((answer, thrown) -> {
+            var _ = log.query(ReadLevel.LINEARIZABLE, new byte[1], TIMEOUT).whenComplete((answer, thrown) -> {
                 answers.addAndGet(thrown == null ? 1 : 0);
                 ended.countDown();
             });
@@ -259,7 +259,7 @@ final class FloodTest {
         for (int i = 0; i < QUERIES; i++) {
             var answer = log.query(ReadLevel.LINEARIZABLE, new byte[QUERY_BYTES], Duration.ofSeconds(3));
             boolean isQuick = answer.isDone();
-            var unused = answer.whenComplete((value, thrown) -> {
+            var _ = answer.whenComplete((value, thrown) -> {
                 refusals.addAndGet(isQuick && thrown.getMessage().contains(setting) ? 1 : 0);
                 ended.countDown();
             });

@@ -39,7 +39,7 @@ class GroupsCostTest {
             LongAdder forces = new LongAdder();
             LongAdder slots = new LongAdder();
             for (int number = 1; number <= HOSTS; number++) {
-                var unused = ServerMeters.of(hosts.host(number).metrics()).observe(new NodeTimings() {
+                var _ = ServerMeters.of(hosts.host(number).metrics()).observe(new NodeTimings() {
                     @Override
                     public void forced(long nanos, long bytes) {
                         forces.increment();

@@ -106,7 +106,7 @@ class LateAnswersTest {
             confirmation = next(RoutesWanted.class).confirmation();
         }
         CompletableFuture<Outcome> later = client.log(8).execute(COMMAND);
-        var unused = client.log(1).execute(COMMAND);
+        var _ = client.log(1).execute(COMMAND);
         assertEquals(new Join(FIRST), next(Join.class)); // Calls keep their order, so the later one is parked.
 
         host.send(new Routes(1, confirmation, List.of(), List.of()), routes(2, route(1, FIRST), route(8, SECOND)));
@@ -121,7 +121,7 @@ class LateAnswersTest {
     @Test
     void onlyTheFirstJoinedOfTheCurrentLogOpensALink() throws IOException, InterruptedException {
         PaxosClient group = client.log(1);
-        var unused = group.execute(COMMAND);
+        var _ = group.execute(COMMAND);
         assertEquals(new Join(FIRST), next(Join.class));
         host.send(routes(2, route(1, SECOND)));
         assertEquals(new Join(SECOND), next(Join.class));
@@ -140,7 +140,7 @@ class LateAnswersTest {
         while (revision < 2) {
             revision = next(RoutesWanted.class).knownRevision();
         }
-        var unused = client.forKey("a").execute(COMMAND);
+        var _ = client.forKey("a").execute(COMMAND);
         assertEquals(new Join(FIRST), next(Join.class));
         host.send(new Group(1), joined(FIRST, N1));
         byte[] lowerHalf = GroupRange.settled(3, new HashSlotRange(0, 8_192)).encode();

@@ -176,12 +176,14 @@ class MovingGroupsTest {
         try (SocketHosts hosts = new SocketHosts(root, 1, 1, 1).start()) {
             int port = Ports.free();
             GroupGateways.of(hosts.host(1).clients()).advertiseClientAddress("0.0.0.0:" + port);
-            until("the layout has the address", () -> hosts.host(1)
-                    .layout()
-                    .hosts()
-                    .get(0)
-                    .addresses()
-                    .equals(Map.of(GroupGateways.CLIENT_SERVICE, LOOPBACK + ":" + port)));
+            until(
+                    "the layout has the address",
+                    () -> hosts.host(1)
+                            .layout()
+                            .hosts()
+                            .get(0)
+                            .addresses()
+                            .equals(Map.of(GroupGateways.CLIENT_SERVICE, LOOPBACK + ":" + port)));
         }
     }
 

@@ -40,10 +40,12 @@ class MovingHoldsTest {
         }
         until("the hold is reported", () -> !holds().reported().isEmpty());
         hosts.host(2).moveGroup(1, nodes(2), TIMEOUT).join();
-        until("n2 has caught up", () -> hosts.host(2)
-                .group(1)
-                .filter(group -> group.node().status().isReady())
-                .isPresent());
+        until(
+                "n2 has caught up",
+                () -> hosts.host(2)
+                        .group(1)
+                        .filter(group -> group.node().status().isReady())
+                        .isPresent());
         assertEquals(auditOn(1), holds().blocking());
     }
 

@@ -102,7 +102,7 @@ class RemoteClientTest {
         CountDownLatch never = new CountDownLatch(1);
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() < deadline, "not in time: " + what);
-            boolean unused = never.await(2, TimeUnit.MILLISECONDS);
+            var _ = never.await(2, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -258,7 +258,7 @@ class RemoteClientTest {
         cluster.node(1).hasNoRoom = true;
         List<CompletableFuture<Outcome>> futures = execute(client, 10, 3_000);
         CountDownLatch never = new CountDownLatch(1);
-        boolean unused = never.await(12L * EndpointLimits.BUSY_PONG_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = never.await(12L * EndpointLimits.BUSY_PONG_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         assertFalse(futures.get(0).isDone());
         cluster.node(1).hasNoRoom = false;
         assertAllDone(10, futures);

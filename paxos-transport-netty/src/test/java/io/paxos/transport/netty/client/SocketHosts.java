@@ -228,9 +228,10 @@ public final class SocketHosts implements AutoCloseable {
                 transport.peer(new NodeId(peer), LOOPBACK, memberPort(peer));
             }
         }
-        cluster.start(number, host -> host.hosts(
-                        nodes(IntStream.rangeClosed(1, firstHosts).toArray()))
-                .transport(transport.build()));
+        cluster.start(
+                number,
+                host -> host.hosts(nodes(IntStream.rangeClosed(1, firstHosts).toArray()))
+                        .transport(transport.build()));
         startEndpoint(number);
     }
 

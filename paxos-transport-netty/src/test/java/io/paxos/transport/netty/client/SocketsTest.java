@@ -142,10 +142,12 @@ class SocketsTest {
     void eventLoopsOfAnotherKindAreRefused() {
         EventLoopGroup loops = EventLoops.newGroup(1, "of-another-kind", LocalIoHandler.newFactory());
         try {
-            IOException refused = assertThrows(IOException.class, () -> NettyClientEndpoint.on(LOOPBACK, 0)
-                    .gateway(new SilentGateway())
-                    .eventLoopGroup(loops)
-                    .start());
+            IOException refused = assertThrows(
+                    IOException.class,
+                    () -> NettyClientEndpoint.on(LOOPBACK, 0)
+                            .gateway(new SilentGateway())
+                            .eventLoopGroup(loops)
+                            .start());
             assertTrue(refused.getMessage().contains("incompatible event loop type"), refused.getMessage());
         } finally {
             EventLoops.shutDown(loops, 5);

@@ -65,7 +65,7 @@ class SplitClientTest {
     /** Orders a split of group 1, and returns once it has paused {@link #MOVED}. It waits for {@link #forks}. */
     private Future<Integer> pause(SocketHosts hosts, int replicas) {
         hosts.snapshotGates.addAll(Collections.nCopies(replicas, forks));
-        var unused = hosts.release.thenRun(() -> forks.complete(null));
+        var _ = hosts.release.thenRun(() -> forks.complete(null));
         FutureTask<Integer> split = new FutureTask<>(() -> hosts.host(1).splitGroup(1, TIMEOUT));
         new Thread(split, "split").start();
         hosts.cluster.await("all replicas fork", hosts.snapshotGates::isEmpty);
@@ -207,7 +207,7 @@ class SplitClientTest {
                 var second = client.forKey(MOVED).submit(keyed(MOVED));
                 var read = client.query(ReadLevel.LINEARIZABLE, keyed(KEPT));
                 AtomicLong watched = new AtomicLong();
-                var unused = client.watch(keyed(MOVED), result -> watched.set(numberOf(result.value())));
+                var _ = client.watch(keyed(MOVED), result -> watched.set(numberOf(result.value())));
 
                 hosts.startHost(1);
 
@@ -227,7 +227,7 @@ class SplitClientTest {
         try (SocketHosts hosts = new SocketHosts(root, 1, 1, 1).start()) {
             PaxosClient client = hosts.connect(1, builder -> builder.keys(SocketHosts::keysOf));
             client.submitAndWait(keyed(MOVED), TIMEOUT);
-            var unused = client.log(1).submit(SocketHosts.bytesOf(SocketHosts.HANG));
+            var _ = client.log(1).submit(SocketHosts.bytesOf(SocketHosts.HANG));
             Outcome late = client.executeAndWait(keyed(MOVED), Duration.ofMillis(500));
             CommandToken token =
                     assertInstanceOf(Outcome.Unknown.class, late).token().orElseThrow();

@@ -97,8 +97,10 @@ class SplitConsumerTest {
         long count = 0;
         for (int round = 0; round < 3; round++) {
             count = numberOf(hosts.host(1).forKey(key).submitAndWait(keyed(key), TIMEOUT));
-            hosts.cluster.hosts().forEach(host -> host.groups()
-                    .forEach(group -> group.node().snapshot().join()));
+            hosts.cluster
+                    .hosts()
+                    .forEach(host -> host.groups()
+                            .forEach(group -> group.node().snapshot().join()));
         }
         return count;
     }
@@ -166,7 +168,7 @@ class SplitConsumerTest {
             assertEquals(2, hosts.host(1).splitGroup(1, TIMEOUT));
             long count = writeAndTrim(hosts, MOVED);
 
-            var unused = hosts.host(1).moveGroup(2, away, TIMEOUT);
+            var _ = hosts.host(1).moveGroup(2, away, TIMEOUT);
 
             Supplier<GroupLayout> child = () -> hosts.host(1).layout().group(2).orElseThrow();
             hosts.cluster.await(
@@ -226,11 +228,13 @@ class SplitConsumerTest {
             } finally {
                 fork.completeExceptionally(new IOException("the test fails this fork"));
             }
-            hosts.cluster.await("all voters run and hold", () -> hosts.cluster.hosts().stream()
-                    .allMatch(host -> host.group(2)
-                            .map(group ->
-                                    DetailedStatus.of(group.node().status()).holds())
-                            .equals(Optional.of(List.of("audit")))));
+            hosts.cluster.await(
+                    "all voters run and hold",
+                    () -> hosts.cluster.hosts().stream()
+                            .allMatch(host -> host.group(2)
+                                    .map(group -> DetailedStatus.of(group.node().status())
+                                            .holds())
+                                    .equals(Optional.of(List.of("audit")))));
             hosts.cluster.awaitEqualState();
 
             for (PaxosHost<?> host : hosts.cluster.hosts()) {

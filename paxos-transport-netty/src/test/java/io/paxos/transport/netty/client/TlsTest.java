@@ -270,8 +270,10 @@ class TlsTest {
                 .helloTimeout(LONG)
                 .start()) {
             assertKeptOut(client(endpoint).connectTimeout(LONG).tls(file("client.crt")), "TLS handshake failed");
-            eventually("a warning", () -> log.list.stream()
-                    .anyMatch(line -> line.getFormattedMessage().contains("the TLS handshake failed")));
+            eventually(
+                    "a warning",
+                    () -> log.list.stream()
+                            .anyMatch(line -> line.getFormattedMessage().contains("the TLS handshake failed")));
         } finally {
             logger.detachAppender(log);
         }

@@ -172,8 +172,9 @@ class BorrowedPiecesTest {
             byte[] bytes = Files.readAllBytes(newestSnapshot());
             Files.write(newestSnapshot(), Arrays.copyOf(bytes, bytes.length / 4));
             try (PaxosNode learner = sender.startLearner(new SnapshotSender.Padding())) {
-                until("a read fails", () -> sent.stream()
-                        .anyMatch(piece -> piece.id().isNone()));
+                until(
+                        "a read fails",
+                        () -> sent.stream().anyMatch(piece -> piece.id().isNone()));
                 assertEquals(0, learner.status().applied());
             }
         }
@@ -297,9 +298,11 @@ class BorrowedPiecesTest {
             }
             source.moveGroup(1, List.of(target.node()), TIMEOUT).join();
             long floor = DetailedStatus.of(replica.status()).floor();
-            until("the target has the state", () -> target.group(1)
-                    .filter(group -> group.node().status().applied() > floor)
-                    .isPresent());
+            until(
+                    "the target has the state",
+                    () -> target.group(1)
+                            .filter(group -> group.node().status().applied() > floor)
+                            .isPresent());
         }
         assertSnapshotWasBorrowed();
     }

@@ -153,7 +153,7 @@ final class SocketCluster implements Closeable {
 
         void next() {
             if (left.getAndDecrement() > 0) {
-                var unused = client.execute(new byte[bytes]).whenComplete(this::told);
+                var _ = client.execute(new byte[bytes]).whenComplete(this::told);
             }
         }
 

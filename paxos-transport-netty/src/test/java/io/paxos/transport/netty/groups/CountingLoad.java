@@ -48,7 +48,7 @@ final class CountingLoad {
     }
 
     private void submit(Group group) {
-        var unused = group.client.submit(COMMAND).whenComplete((result, failure) -> {
+        var _ = group.client.submit(COMMAND).whenComplete((result, failure) -> {
             if (failure == null) {
                 record(group, ByteBuffer.wrap(result).getLong());
             } else {

@@ -47,6 +47,7 @@ public final class GroupsBenchmark {
         }
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Its annotation would need another dependency.
     private static void print(String format, Object... values) {
         System.out.println(String.format(Locale.ROOT, format, values));
     }

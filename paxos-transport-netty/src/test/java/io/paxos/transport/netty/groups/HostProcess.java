@@ -144,8 +144,9 @@ public final class HostProcess {
                     return host.awaitSettled(TIMEOUT) ? "ok" : host.layout().pendingWork() + ", " + host.health();
                 }
                 case "spread" -> {
-                    return String.valueOf(host.layout().groups().stream().allMatch(group -> group.leader()
-                            .equals(Optional.of(group.target().get(0)))));
+                    return String.valueOf(host.layout().groups().stream()
+                            .allMatch(group -> group.leader()
+                                    .equals(Optional.of(group.target().get(0)))));
                 }
                 default -> throw new IllegalArgumentException(words[0]);
             }

@@ -108,6 +108,7 @@ final class LeakLog {
     }
 
     /** Runs the garbage collector until it clears a new unreachable object, and with it the older ones. */
+    @SuppressWarnings("ReferenceEquality") // A reference is its identity.
     private static void collect() {
         ReferenceQueue<Object> cleared = new ReferenceQueue<>();
         WeakReference<Object> witness = new WeakReference<>(new Object(), cleared);

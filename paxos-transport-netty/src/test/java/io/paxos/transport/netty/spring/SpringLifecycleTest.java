@@ -79,7 +79,7 @@ class SpringLifecycleTest extends SpringFixture {
         final boolean hasStartedNode;
 
         Injected(PaxosNode node, PaxosMetrics metrics, ServerLifecycle lifecycle) {
-            var unused = Codecs.of(Codec.LONG, Codec.LONG).on(node);
+            var _ = Codecs.of(Codec.LONG, Codec.LONG).on(node);
             node.whileLeading(adding(100)).run();
             node.whileLeading(adding(1));
             metrics.bindTo(registry);

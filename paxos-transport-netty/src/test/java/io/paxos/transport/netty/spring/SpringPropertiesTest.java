@@ -112,7 +112,7 @@ class SpringPropertiesTest extends SpringFixture {
         Path volume = home.resolve("a volume");
         properties.put("paxos.directory", volume.toUri().toString());
 
-        var unused = startNode();
+        var _ = startNode();
 
         assertTrue(Files.exists(volume.resolve("identity")));
     }
@@ -143,7 +143,7 @@ class SpringPropertiesTest extends SpringFixture {
                 "PAXOS_CLIENT_PORT", "tcp://10.96.0.8:7301",
                 "PAXOS_CLIENT_ID", "of the application"));
 
-        var unused = startNode();
+        var _ = startNode();
 
         assertEquals(port, context.getBean(AdminServer.class).localAddress().getPort());
     }
@@ -176,10 +176,12 @@ class SpringPropertiesTest extends SpringFixture {
 
         bundles.updateBundle("members", bundleOf(ca.issue(home, new ClusterId("bank"), new NodeId(2))));
 
-        eventually("the rejection of the wrong name", () -> node.health()
-                .reasons()
-                .toString()
-                .contains("kept the old certificate: the certificate of the SSL bundle members names"));
+        eventually(
+                "the rejection of the wrong name",
+                () -> node.health()
+                        .reasons()
+                        .toString()
+                        .contains("kept the old certificate: the certificate of the SSL bundle members names"));
     }
 
     @Test

@@ -57,7 +57,7 @@ final class BackupScenes {
         isRunning = true;
         var port = new SimulatedBackupPort(hosts, caller, random);
         // A future would swallow an exception of the checks.
-        var unused = port.start()
+        var _ = port.start()
                 .whenComplete((manifest, failed) -> hosts.scheduler().after(1, () -> onEnded(port, manifest, failed)));
     }
 

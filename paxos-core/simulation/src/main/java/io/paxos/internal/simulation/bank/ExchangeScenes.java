@@ -115,7 +115,7 @@ final class ExchangeScenes {
         }
         Placement placement = hosts.checks().latest();
         if (isEnabledEarly && !placement.hasExchange() && placement.settings() != null) {
-            var unused = hosts.submit(hosts.firstServingHost(), new PlacementCommand.EnableExchange());
+            var _ = hosts.submit(hosts.firstServingHost(), new PlacementCommand.EnableExchange());
         }
         for (int left = random.nextInt(BURST_MAX); left >= 0 && placement.settings() != null; left--) {
             SimulatedHostProcess process = hosts.drawHost(random).process();
@@ -252,25 +252,33 @@ final class ExchangeScenes {
     }
 
     private void check(List<KeyedCommand> commands, TransactionOutcome outcome) {
-        if (outcome instanceof TransactionOutcome.Committed committed) {
-            int total = 0;
-            for (int i = 0; i < commands.size(); i++) {
-                byte[] result = committed.results().get(i);
-                histories.onOutcome(commands.get(i), new CommandOutcome.Applied(result, Position.FIRST));
-                total += ByteBuffer.wrap(result).getInt(Integer.BYTES);
+        switch (outcome) {
+            case TransactionOutcome.Committed committed -> {
+                int total = 0;
+                for (int i = 0; i < commands.size(); i++) {
+                    byte[] result = committed.results().get(i);
+                    histories.onOutcome(commands.get(i), new CommandOutcome.Applied(result, Position.FIRST));
+                    total += ByteBuffer.wrap(result).getInt(Integer.BYTES);
+                }
+                boolean isAudit = commands.stream().allMatch(each -> each.is(Kind.READ));
+                hosts.require(
+                        !isAudit || hasPayments || total == 0, "AuditsBalance", commands + " finds a gain of " + total);
             }
-            boolean isAudit = commands.stream().allMatch(each -> each.is(Kind.READ));
-            hosts.require(
-                    !isAudit || hasPayments || total == 0, "AuditsBalance", commands + " finds a gain of " + total);
-        } else if (outcome instanceof TransactionOutcome.Refused refused) {
-            var refusal = new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, refused.detail());
-            commands.forEach(command -> histories.onOutcome(command, refusal));
-        } else if (outcome instanceof TransactionOutcome.CommittedResultsGone && hasTinyLimits) {
-            hosts.require(
-                    commands.stream().allMatch(histories::hasApplied), "AllOrNothing", commands + " is not applied");
-        } else {
-            hosts.require(
-                    outcome instanceof TransactionOutcome.Unknown, "AllOrNothing", commands + " ends with " + outcome);
+            case TransactionOutcome.Refused refused -> {
+                var refusal = new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, refused.detail());
+                commands.forEach(command -> histories.onOutcome(command, refusal));
+            }
+            case TransactionOutcome.CommittedResultsGone _
+            when hasTinyLimits ->
+                hosts.require(
+                        commands.stream().allMatch(histories::hasApplied),
+                        "AllOrNothing",
+                        commands + " is not applied");
+            default ->
+                hosts.require(
+                        outcome instanceof TransactionOutcome.Unknown,
+                        "AllOrNothing",
+                        commands + " ends with " + outcome);
         }
     }
 
@@ -289,7 +297,7 @@ final class ExchangeScenes {
             if (!meetsFullWitness || attempt == AUDIT_ATTEMPTS_MAX) {
                 break;
             }
-            var unused = hosts.await(1, () -> false);
+            var _ = hosts.await(1, () -> false);
         }
         outcomes.forEach(outcome -> hosts.require(outcome.isCommitted(), "LocksEnd", "an audit ends with " + outcome));
     }
@@ -302,7 +310,7 @@ final class ExchangeScenes {
         isStopped = true;
         requireEnd();
         if (process != null && hasTinyLimits && !hosts.hasViolation()) {
-            var unused = hosts.await(
+            var _ = hosts.await(
                     END_ELECTION_TIMEOUTS, () -> openCommands.stream().allMatch(attempt -> attempt.process.hasEnded()));
             requireEnd();
             new FailedGroupScene(hosts, histories, this, process).run(operator);

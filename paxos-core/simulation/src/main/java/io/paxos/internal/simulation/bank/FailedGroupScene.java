@@ -51,7 +51,7 @@ record FailedGroupScene(HostCluster hosts, KeyHistories histories, ExchangeScene
                 .cluster()
                 .network();
         failed.mute();
-        var unused = send(ofParent, ofFailed);
+        var _ = send(ofParent, ofFailed);
         boolean hasSplit = succeeds(() -> {
             operator.plan(planner -> planner.splitGroup(parent, KeyedCommand.hashSlotOf(ofChild)));
             return hosts.await(ATTEMPT_ELECTION_TIMEOUTS, () -> ownerOf(ofChild) != parent);

@@ -93,7 +93,7 @@ final class RestoredBank implements CourierPorts {
         }
         try (Journal journal = new NodeStart(target, name, HOST).open(new JournalOptions(SEGMENT_BYTES), false)) {
             var group = new Group(old, SessionId.ofNode(journal.recovered().self()));
-            var unused = NodeWorkers.assemble(
+            var _ = NodeWorkers.assemble(
                     journal,
                     target,
                     old.cluster().driverOptions().retention(),
@@ -109,7 +109,7 @@ final class RestoredBank implements CourierPorts {
     /** Runs the couriers. Returns whether all transactions and messages have ended. */
     boolean settle() {
         groups.forEach((number, group) -> {
-            var unused = group.log(Command.Kind.SESSION_OPEN, NodeProcesses.openingPayloadOf(1));
+            var _ = group.log(Command.Kind.SESSION_OPEN, NodeProcesses.openingPayloadOf(1));
             group.exchange().setCourier(() -> couriers.wake(number));
         });
         for (int step = 0; step < STEPS_MAX && hasWork(); step++) {
@@ -167,7 +167,7 @@ final class RestoredBank implements CourierPorts {
 
     @Override
     public void awaitTurn(int group, QueuedRequest request, Runnable action) {
-        var unused = Objects.requireNonNull(groups.get(group)).exchange().awaitTurn(request, () -> pending.add(action));
+        var _ = Objects.requireNonNull(groups.get(group)).exchange().awaitTurn(request, () -> pending.add(action));
     }
 
     @Override
@@ -227,7 +227,7 @@ final class RestoredBank implements CourierPorts {
         @Override
         public void restore(DataInput in) throws IOException {
             in.skipBytes(Long.BYTES); // the hash of TracedApplication
-            var unused = counts.read(in);
+            var _ = counts.read(in);
             old.newStateMachine().restore(in);
         }
 

@@ -88,7 +88,7 @@ final class SerialOrder {
             if (!next.hasNext()) {
                 finished.add(node);
                 onPath.remove(node);
-                path.remove(path.size() - 1);
+                path.removeLast();
                 continue;
             }
             int successor = next.next();

@@ -124,7 +124,7 @@ final class SimulatedBackupPort implements BackupPort {
         prepared.add(replica);
         replica.enqueue(driver -> {
             driver.snapshots().keepForBackup(LEASE_TIMEOUTS * timeoutMillis);
-            var unused = driver.snapshots().takeNow();
+            var _ = driver.snapshots().takeNow();
         });
         return pause(random.nextLong(1, 500 * timeoutMillis));
     }
@@ -160,7 +160,7 @@ final class SimulatedBackupPort implements BackupPort {
         try {
             copy.rollBack(disk.copy());
             copy.placeNextTo(disk.sibling(HostLog.DIRECTORY));
-            var unused = new BackupWriter(copy, warning -> {}, 0, false)
+            var _ = new BackupWriter(copy, warning -> {}, 0, false)
                     .endingAt(slot)
                     .writeToStream(out);
         } catch (IOException failed) {

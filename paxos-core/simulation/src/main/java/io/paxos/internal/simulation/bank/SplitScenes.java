@@ -129,11 +129,14 @@ public final class SplitScenes {
     /** Submits the previous step after the cut, as a replica does whose command was delayed. */
     private void repeatLate(GroupRecord parent, GroupRange previous) {
         NodeId host = parent.target().get(lateSteps.nextInt(parent.target().size()));
-        cluster.scheduler().after(lateSteps.nextLong(1, 250 * timeoutMillis), () -> cluster.checks().groups().stream()
-                .filter(group -> group.group() == parent.number())
-                .map(group -> group.cluster().node(host).process())
-                .filter(replica -> replica != null && !parent.isWitness(host))
-                .forEach(replica -> replica.enqueue(driver -> driver.submitRange(previous))));
+        cluster.scheduler()
+                .after(
+                        lateSteps.nextLong(1, 250 * timeoutMillis),
+                        () -> cluster.checks().groups().stream()
+                                .filter(group -> group.group() == parent.number())
+                                .map(group -> group.cluster().node(host).process())
+                                .filter(replica -> replica != null && !parent.isWitness(host))
+                                .forEach(replica -> replica.enqueue(driver -> driver.submitRange(previous))));
     }
 
     /** Splits once more, and then checks the final state. */
@@ -158,7 +161,7 @@ public final class SplitScenes {
         cluster.require(
                 cluster.await(SETTLE_ELECTION_TIMEOUTS, clients::isDone), "SplitsSucceed", "a command stays open");
         requireAnswers();
-        var unused = cluster.await(SETTLE_ELECTION_TIMEOUTS, () -> wrongState() == null);
+        var _ = cluster.await(SETTLE_ELECTION_TIMEOUTS, () -> wrongState() == null);
         WrongState wrong = wrongState();
         if (wrong != null) {
             cluster.require(false, wrong.property, wrong.explanation);

@@ -79,8 +79,9 @@ public sealed interface Verdict<I, O> {
             text.append("\n  no place is left for\n    ").append(stuck);
             if (!overlapping.isEmpty()) {
                 text.append("\n  nor does it help to place any of these before it");
-                overlapping.stream().limit(SHOWN_MAX).forEach(operation -> text.append("\n    ")
-                        .append(operation));
+                overlapping.stream()
+                        .limit(SHOWN_MAX)
+                        .forEach(operation -> text.append("\n    ").append(operation));
                 if (overlapping.size() > SHOWN_MAX) {
                     text.append("\n    and " + (overlapping.size() - SHOWN_MAX) + " more");
                 }

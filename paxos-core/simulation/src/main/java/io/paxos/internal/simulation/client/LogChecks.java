@@ -63,7 +63,7 @@ public final class LogChecks implements LogObserver {
     void release(SimulatedNode node, HoldName name) {
         SimulatedProcess process = node.process();
         if (process != null) {
-            var unused = promisesOf(node).onHoldRequested(name, Long.MAX_VALUE);
+            var _ = promisesOf(node).onHoldRequested(name, Long.MAX_VALUE);
             process.enqueue(driver -> driver.log().release(name, answer -> {}));
         }
     }

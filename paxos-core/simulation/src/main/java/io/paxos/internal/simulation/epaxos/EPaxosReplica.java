@@ -104,22 +104,21 @@ public final class EPaxosReplica {
     }
 
     public void receive(int from, EPaxosMessage message) {
-        if (message instanceof Request request) {
-            onRequest(from, request);
-        } else if (message instanceof Answer answer) {
-            Round round = roundOf(answer.id());
-            if (round != null && round.request().ballot() == answer.ballot()) {
-                proceed(answer.id(), round.onAnswer(from, answer));
+        switch (message) {
+            case Request request -> onRequest(from, request);
+            case Answer answer -> {
+                Round round = roundOf(answer.id());
+                if (round != null && round.request().ballot() == answer.ballot()) {
+                    proceed(answer.id(), round.onAnswer(from, answer));
+                }
             }
-        } else if (message instanceof Refused refused) {
-            Instance instance = table.get(refused.id());
-            table.put(refused.id(), instance.withPromise(Math.max(instance.promised(), refused.promised())));
-        } else if (message instanceof WidelySupported supported) {
-            widelySupported.add(supported.id());
-        } else if (message instanceof Commit commit) {
-            commit(commit.id(), commit.proposal());
-        } else {
-            sendCommits(from, (FetchCommits) message);
+            case Refused refused -> {
+                Instance instance = table.get(refused.id());
+                table.put(refused.id(), instance.withPromise(Math.max(instance.promised(), refused.promised())));
+            }
+            case WidelySupported supported -> widelySupported.add(supported.id());
+            case Commit commit -> commit(commit.id(), commit.proposal());
+            default -> sendCommits(from, (FetchCommits) message);
         }
     }
 
@@ -176,7 +175,7 @@ public final class EPaxosReplica {
     // ---- timeouts ----
 
     private OpenInstance watch(InstanceId id) {
-        return open.computeIfAbsent(id, unused -> {
+        return open.computeIfAbsent(id, _ -> {
             OpenInstance instance = new OpenInstance();
             postponeRecovery(instance);
             return instance;

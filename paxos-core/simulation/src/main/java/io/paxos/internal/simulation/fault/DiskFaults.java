@@ -102,8 +102,10 @@ public final class DiskFaults implements FaultScheduler.Fault {
         int freeBytes = faultScheduler.random().nextInt(FREE_BYTES_MAX);
         node.disk().limitCapacity(node.disk().volume().usedBytes() + freeBytes);
         node.recordDiskFault(Harm.FULL, freeBytes + " bytes are left");
-        cluster.scheduler().after(1_000 * faultScheduler.logUniform(50, 2_000), () -> node.disk()
-                .limitCapacity(Long.MAX_VALUE));
+        cluster.scheduler()
+                .after(
+                        1_000 * faultScheduler.logUniform(50, 2_000),
+                        () -> node.disk().limitCapacity(Long.MAX_VALUE));
     }
 
     // ---- loss of data --------------------------------------------------------------------------------------

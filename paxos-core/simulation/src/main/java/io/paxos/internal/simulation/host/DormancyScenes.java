@@ -231,7 +231,7 @@ public final class DormancyScenes {
             List<NodeId> voters = group.cluster().history().voterNodes();
             NodeId voter = voters.get(random.nextInt(voters.size()));
             if (random.nextBoolean()) {
-                var unused = cluster.await(
+                var _ = cluster.await(
                         IDLE_TIMEOUTS_MAX, () -> !group.cluster().node(voter).isUp());
             }
             SimulatedHost host = cluster.host(voters.get(random.nextInt(voters.size())));
@@ -261,24 +261,30 @@ public final class DormancyScenes {
             target.remove(random.nextInt(target.size()));
         }
         try {
-            var unused = cluster.submit(through, new PlacementPlanner(placement).pinGroup(group.group(), target));
+            var _ = cluster.submit(through, new PlacementPlanner(placement).pinGroup(group.group(), target));
         } catch (IllegalArgumentException refused) {
             // The drawn hosts can be witnesses, or be in one zone.
         }
     }
 
     private void restartAll(SimulatedGroup<?, ?, ?> group, List<NodeId> voters) {
-        boolean areAllDormant = cluster.await(SETTLE_TIMEOUTS, () -> cluster.processes().stream()
-                .allMatch(process -> process.core().replicas().isEmpty()
-                        && process.core().dormant().groups().stream().allMatch(each -> hasRow(process.id(), each))));
-        boolean startsWithHost = voters.stream().anyMatch(host -> storedRowsOf(cluster.host(host)).stream()
-                .noneMatch(row -> row.group() < group.group()));
+        boolean areAllDormant = cluster.await(
+                SETTLE_TIMEOUTS,
+                () -> cluster.processes().stream()
+                        .allMatch(process -> process.core().replicas().isEmpty()
+                                && process.core().dormant().groups().stream()
+                                        .allMatch(each -> hasRow(process.id(), each))));
+        boolean startsWithHost = voters.stream()
+                .anyMatch(host ->
+                        storedRowsOf(cluster.host(host)).stream().noneMatch(row -> row.group() < group.group()));
         List<SimulatedHost> running =
                 cluster.hosts().stream().filter(host -> host.process() != null).toList();
         running.forEach(host -> host.placementNode().crash(true));
         running.forEach(host -> host.placementNode().start());
-        boolean hasStarted = cluster.await(DORMANT_TIMEOUTS, () -> voters.stream()
-                .anyMatch(host -> group.cluster().node(host).isUp()));
+        boolean hasStarted = cluster.await(
+                DORMANT_TIMEOUTS,
+                () -> voters.stream()
+                        .anyMatch(host -> group.cluster().node(host).isUp()));
         cluster.require(
                 !hasStarted || startsWithHost || !areAllDormant || cluster.usesRelays, // A relay repeats its calls.
                 "DormantReplicasStayClosed",
@@ -295,7 +301,7 @@ public final class DormancyScenes {
         }
         long slot = Objects.requireNonNull(readyLeaderOf(group)).appliedSlot();
         if (random.nextBoolean()) {
-            var unused = awaitDormant(group, others);
+            var _ = awaitDormant(group, others);
         }
         cluster.host(absent).placementNode().start();
         SimulatedNode lagging = group.cluster().node(absent);

@@ -44,8 +44,10 @@ final class DormantAccountScenes {
             voters.forEach(voter -> stopInOrder(cluster.host(voter)));
             start(voters);
             cluster.processes().forEach(process -> process.core().requestStart(group.group()));
-            var unused = cluster.await(SETTLE_TIMEOUTS, () -> voters.stream()
-                    .anyMatch(voter -> group.cluster().node(voter).isUp()));
+            var _ = cluster.await(
+                    SETTLE_TIMEOUTS,
+                    () -> voters.stream()
+                            .anyMatch(voter -> group.cluster().node(voter).isUp()));
             voters.forEach(voter -> cluster.host(voter).placementNode().crash(true));
             start(voters);
         }
@@ -74,8 +76,9 @@ final class DormantAccountScenes {
 
     private void start(List<NodeId> hosts) {
         hosts.forEach(host -> cluster.host(host).placementNode().start());
-        var unused = cluster.await(SETTLE_TIMEOUTS, () -> hosts.stream()
-                .allMatch(host -> cluster.host(host).process() != null));
+        var _ = cluster.await(
+                SETTLE_TIMEOUTS,
+                () -> hosts.stream().allMatch(host -> cluster.host(host).process() != null));
     }
 
     /** Lets one replica retain some log and become dormant. Its volume then runs short of space. */
@@ -101,9 +104,12 @@ final class DormantAccountScenes {
                 .forEach(each -> each.logReaders.allowGivingWay(each.cluster().node(host.id())));
         host.isShortOfSpace = true;
         // The host may choose a larger log than that of this group.
-        boolean hasGivenWay = cluster.await(SETTLE_TIMEOUTS, () -> logsOn(host.id()).entrySet().stream()
-                .anyMatch(now -> now.getValue().firstSlot()
-                        > logs.getOrDefault(now.getKey(), now.getValue()).firstSlot()));
+        boolean hasGivenWay = cluster.await(
+                SETTLE_TIMEOUTS,
+                () -> logsOn(host.id()).entrySet().stream()
+                        .anyMatch(now -> now.getValue().firstSlot()
+                                > logs.getOrDefault(now.getKey(), now.getValue())
+                                        .firstSlot()));
         host.isShortOfSpace = false;
         cluster.require(
                 hasGivenWay,
@@ -114,8 +120,7 @@ final class DormantAccountScenes {
     /** Takes several snapshots on the replica. Returns the logs of its host afterwards. */
     private Map<Integer, LogStatus> fillLog(SimulatedGroup<?, ?, ?> group, SimulatedNode replica) {
         cluster.setNeedsAllReplicas(true);
-        var unused =
-                cluster.await(SETTLE_TIMEOUTS, () -> replica.isUp() && DormancyScenes.readyLeaderOf(group) != null);
+        var _ = cluster.await(SETTLE_TIMEOUTS, () -> replica.isUp() && DormancyScenes.readyLeaderOf(group) != null);
         for (int i = 0; i < SNAPSHOTS && replica.isUp(); i++) {
             for (int command = 0; command < COMMANDS_PER_SNAPSHOT; command++) {
                 group.clients().submitExtra(replica, 0, isApplied -> {});

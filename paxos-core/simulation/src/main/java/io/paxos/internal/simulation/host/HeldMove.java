@@ -93,10 +93,11 @@ final class HeldMove {
     private boolean knowsTheHold(@Nullable SimulatedHostProcess host) {
         GroupRecord known = host == null ? null : host.placement().groups().get(group.group());
         return known != null
-                && holders.keySet().stream().allMatch(holder -> known.holds()
-                        .reported()
-                        .getOrDefault(holder, List.of())
-                        .contains(NAME.text()));
+                && holders.keySet().stream()
+                        .allMatch(holder -> known.holds()
+                                .reported()
+                                .getOrDefault(holder, List.of())
+                                .contains(NAME.text()));
     }
 
     /** Pins the group to as few holders as possible. Returns false if the planner refuses that. */
@@ -108,7 +109,7 @@ final class HeldMove {
                 .limit(replicas)
                 .toList();
         try {
-            var unused = cluster.submit(
+            var _ = cluster.submit(
                     cluster.host(target.get(0)), new PlacementPlanner(placement).pinGroup(group.group(), target));
             return true;
         } catch (IllegalArgumentException refused) {

@@ -99,10 +99,12 @@ public final class HostChecks {
     /** Records the new logs of a revision. Each host calls this after each command of group 0. */
     void onApplied(Placement placement) {
         if (placement.revision() > latest().revision()) {
-            unreadLogs.computeIfAbsent(placement.revision(), revision -> placement.groups().values().stream()
-                    .filter(record -> record.log() != null
-                            && !groups.containsKey(foundingOf(record).id()))
-                    .toList());
+            unreadLogs.computeIfAbsent(
+                    placement.revision(),
+                    revision -> placement.groups().values().stream()
+                            .filter(record -> record.log() != null
+                                    && !groups.containsKey(foundingOf(record).id()))
+                            .toList());
         }
     }
 

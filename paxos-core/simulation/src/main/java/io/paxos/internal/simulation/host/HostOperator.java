@@ -256,7 +256,7 @@ public final class HostOperator {
         long serving =
                 result.hosts().keySet().stream().filter(result::isServing).count();
         if (!plan.isEmpty() && serving >= SERVING_HOSTS_MIN) { // With fewer, group 0 would have one voter.
-            var unused = cluster.submit(host, plan);
+            var _ = cluster.submit(host, plan);
         }
     }
 
@@ -264,8 +264,7 @@ public final class HostOperator {
     boolean maybeBeginRestore() {
         boolean begins = random.nextBoolean();
         if (begins) {
-            var unused =
-                    cluster.submit(cluster.host(servingHosts().get(0)), new PlacementPlanner(latest()).stopGroup(1));
+            var _ = cluster.submit(cluster.host(servingHosts().get(0)), new PlacementPlanner(latest()).stopGroup(1));
         }
         return begins;
     }
@@ -274,7 +273,7 @@ public final class HostOperator {
     void repair() {
         continueRestores();
         if (!cluster.hasFaults()) {
-            var unused = addFullHostIfNeeded(NodeId.NONE);
+            var _ = addFullHostIfNeeded(NodeId.NONE);
             settleHolds();
             if (!HostZones.exposedGroups(latest()).isEmpty()) {
                 add(faultScheduler.oneOf(servingHosts())); // An earlier plan may have avoided a silent host.

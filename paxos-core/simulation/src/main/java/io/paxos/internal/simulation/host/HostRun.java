@@ -126,7 +126,7 @@ public final class HostRun<S, I, O> {
 
     public RunResult execute() {
         if (extraScene == null && drawsDormancy(seed)) {
-            var unused = new DormancyScenes(
+            var _ = new DormancyScenes(
                     this, scheduler.independentRandom("reservations").nextInt(4) == 0);
         }
         runFaults();
@@ -165,7 +165,7 @@ public final class HostRun<S, I, O> {
         PlannedFaults planned = new PlannedFaults(cluster.placementGroup(), cluster.options.faults());
         // Most runs found their groups first. Otherwise many would spend all their time on the founding of group 0.
         if (seed % 4 != 0) {
-            var unused = cluster.await(
+            var _ = cluster.await(
                     SETTLE_ELECTION_TIMEOUTS, () -> cluster.checks().latest().settings() != null);
         }
         faults.begin();
@@ -254,9 +254,10 @@ public final class HostRun<S, I, O> {
     }
 
     private boolean allVotersRun() {
-        return activeGroups().stream().allMatch(group -> group.cluster().history().current().voters().stream()
-                .allMatch(voter -> group.cluster().node(voter.node()).isUp()
-                        && group.cluster().node(voter.node()).member().equals(voter)));
+        return activeGroups().stream()
+                .allMatch(group -> group.cluster().history().current().voters().stream()
+                        .allMatch(voter -> group.cluster().node(voter.node()).isUp()
+                                && group.cluster().node(voter.node()).member().equals(voter)));
     }
 
     private List<SimulatedGroup<?, ?, ?>> activeGroups() {
@@ -285,7 +286,7 @@ public final class HostRun<S, I, O> {
         BooleanSupplier areDone = () -> groups.stream().allMatch(SimulatedGroup::isDone);
         if (!cluster.await(SETTLE_ELECTION_TIMEOUTS, areDone)) {
             groups.forEach(group -> group.clients().stop());
-            var unused = cluster.await(SETTLE_ELECTION_TIMEOUTS, areDone);
+            var _ = cluster.await(SETTLE_ELECTION_TIMEOUTS, areDone);
         }
         for (SimulatedGroup<?, ?, ?> group : groups) {
             if (!cluster.hasViolation() && cluster.await(SETTLE_ELECTION_TIMEOUTS, group.cluster()::hasConverged)) {

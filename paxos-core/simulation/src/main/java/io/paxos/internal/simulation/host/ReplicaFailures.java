@@ -117,8 +117,10 @@ final class ReplicaFailures {
             case REPLICA_FAILURE -> {
                 process.transport().loseBeatsTo(Set.copyOf(others));
                 Objects.requireNonNull(leader.process()).failPermanently("its state machine has thrown");
-                cluster.scheduler().after(1_200 * cluster.hostSettings().heartbeatMillis(), () -> process.transport()
-                        .loseBeatsTo(Set.of()));
+                cluster.scheduler()
+                        .after(
+                                1_200 * cluster.hostSettings().heartbeatMillis(),
+                                () -> process.transport().loseBeatsTo(Set.of()));
                 requireOtherLeader(leader, ELECTION_TIMEOUTS_MAX + yieldTimeouts(), loss);
             }
             case FAILURE_BEHIND_BACKLOG -> stopBehindBacklog(leader, host);
@@ -209,7 +211,7 @@ final class ReplicaFailures {
         cluster.placementGroup().record(fault);
         host.tryToStart();
         // A crowded host starts its replicas one after another.
-        var unused = cluster.await(groups.size() * ELECTION_TIMEOUTS_MAX, () -> !host.isUp() || replica.isUp());
+        var _ = cluster.await(groups.size() * ELECTION_TIMEOUTS_MAX, () -> !host.isUp() || replica.isUp());
         require(
                 "CopiesStopTheirHost",
                 ELECTION_TIMEOUTS_MAX,

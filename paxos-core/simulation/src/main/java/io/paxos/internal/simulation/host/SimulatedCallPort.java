@@ -106,7 +106,7 @@ final class SimulatedCallPort implements CallServer.Port, ReplicaReader.Port {
 
     @Override
     public Runnable release(HoldName name, CallResponse<Object> response) {
-        var unused = readers.checks().promisesOf(node).onHoldRequested(name, Long.MAX_VALUE);
+        var _ = readers.checks().promisesOf(node).onHoldRequested(name, Long.MAX_VALUE);
         return respond(reader.release(name, () -> true), response);
     }
 
@@ -116,15 +116,13 @@ final class SimulatedCallPort implements CallServer.Port, ReplicaReader.Port {
     }
 
     private static <T> Runnable respond(CompletableFuture<T> call, CallResponse<T> response) {
-        var unused = call.whenComplete((value, thrown) -> {
-            if (thrown == null) {
-                response.answer(value);
-            } else if (thrown instanceof LogTrimmedException trimmed) {
-                response.refuseAsTrimmed(trimmed.first());
-            } else if (thrown instanceof SimulatedCallException || thrown instanceof CancellationException) {
-                response.reply().unavailable(String.valueOf(thrown.getMessage()));
-            } else {
-                response.refuse(thrown);
+        var _ = call.whenComplete((value, thrown) -> {
+            switch (thrown) {
+                case LogTrimmedException trimmed -> response.refuseAsTrimmed(trimmed.first());
+                case SimulatedCallException _, CancellationException _ ->
+                    response.reply().unavailable(String.valueOf(thrown.getMessage()));
+                case null -> response.answer(value);
+                default -> response.refuse(thrown);
             }
         });
         return () -> call.cancel(false);
@@ -135,8 +133,9 @@ final class SimulatedCallPort implements CallServer.Port, ReplicaReader.Port {
     /** The node continues before the receiver runs, as with a real executor. A dead process stays silent. */
     @Override
     public void request(BiConsumer<Driver, Consumer<LogAnswer>> request, Consumer<LogAnswer> receiver) {
-        process.enqueue(
-                driver -> request.accept(driver, answer -> cluster.scheduler().after(RECEIVER_DELAY_MICROS, () -> {
+        process.enqueue(driver -> request.accept(
+                driver,
+                answer -> cluster.scheduler().after(RECEIVER_DELAY_MICROS, () -> {
                     if (!process.isDead()) {
                         receiver.accept(answer);
                     }

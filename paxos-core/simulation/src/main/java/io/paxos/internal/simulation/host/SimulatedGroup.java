@@ -202,8 +202,9 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
     void requireHoldOnAllReplicas() {
         RelayedLogReader reader = logReaders.relayed();
         if (reader != null
-                && !hosts.await(HOLD_ELECTION_TIMEOUTS, () -> reader.replicasWithoutHold()
-                        .isEmpty())) {
+                && !hosts.await(
+                        HOLD_ELECTION_TIMEOUTS,
+                        () -> reader.replicasWithoutHold().isEmpty())) {
             hosts.reportViolation(
                     "HoldsReachAllReplicas",
                     "group " + number + " has acknowledged the hold of " + reader + ", but "

@@ -24,12 +24,11 @@ final class SimulatedHostLogWriter {
 
     /** Most runs have few groups, so even a single busy replica usually shares. Files hold 4 to 32 batches. */
     static HostLogOptions drawOptions(SplittableRandom random) {
-        HostLogOptions.Sharing sharing =
-                switch (random.nextInt(8)) {
-                    case 0 -> HostLogOptions.Sharing.NEVER;
-                    case 1 -> HostLogOptions.Sharing.WHEN_CROWDED;
-                    default -> HostLogOptions.Sharing.ALWAYS;
-                };
+        HostLogOptions.Sharing sharing = switch (random.nextInt(8)) {
+            case 0 -> HostLogOptions.Sharing.NEVER;
+            case 1 -> HostLogOptions.Sharing.WHEN_CROWDED;
+            default -> HostLogOptions.Sharing.ALWAYS;
+        };
         return new HostLogOptions(
                 sharing, (16 << 10) << random.nextInt(4), random.nextInt(1, 4), random.nextLong(50, 2_000), true);
     }

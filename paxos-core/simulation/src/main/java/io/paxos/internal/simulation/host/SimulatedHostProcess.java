@@ -268,7 +268,7 @@ public final class SimulatedHostProcess implements HostPlatform<SimulatedHostedN
 
     @Override
     public SimulatedHostedNode start(HostPorts.ReplicaStart start, ReplicaParts parts) throws IOException {
-        var unused = host.storage().disarm(); // A failure before this point has already ended the work.
+        var _ = host.storage().disarm(); // A failure before this point has already ended the work.
         SimulatedDisk directory = host.storage().directory(start.directory());
         InspectedJournal.Owner owner = SurvivingLog.ownerOf(directory);
         SimulatedGroup<?, ?, ?> group = cluster.checks().onStart(start, owner);

@@ -107,7 +107,7 @@ record SimulatedHostedNode(HostCluster hosts, SimulatedCluster cluster, Simulate
     @Override
     public void requestSnapshot() {
         process.enqueue(driver -> {
-            var unused = driver.snapshots().takeNow();
+            var _ = driver.snapshots().takeNow();
         });
     }
 

@@ -156,9 +156,11 @@ public final class CommandVariants {
     }
 
     private static Substitution replacing(Pattern pattern, String description, UnaryOperator<String> replacement) {
-        return new Substitution(description, text -> pattern.matcher(text)
-                .results()
-                .map(match -> new Edit(match.start(), match.end(), replacement.apply(match.group()))));
+        return new Substitution(
+                description,
+                text -> pattern.matcher(text)
+                        .results()
+                        .map(match -> new Edit(match.start(), match.end(), replacement.apply(match.group()))));
     }
 
     private static Substitution extendingStrings(String description, String ending) {
@@ -176,7 +178,8 @@ public final class CommandVariants {
     /** Writes a big-endian number at each offset of a binary command. */
     private static Substitution overwriting(String description, String number) {
         return new Substitution(
-                description, text -> IntStream.rangeClosed(0, isBinary(text) ? text.length() - number.length() : -1)
+                description,
+                text -> IntStream.rangeClosed(0, isBinary(text) ? text.length() - number.length() : -1)
                         .mapToObj(start -> new Edit(start, start + number.length(), number)));
     }
 

@@ -208,7 +208,7 @@ public final class ValidationCheck {
     private void warnOfFailingQuery(ScriptedCommand read, Substitution substitution) {
         try {
             if (watchesQueries) {
-                var unused = machine.query(read);
+                var _ = machine.query(read);
             }
         } catch (MachineCallException failure) {
             watchesQueries = false;

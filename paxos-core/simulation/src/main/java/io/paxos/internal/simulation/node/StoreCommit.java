@@ -30,11 +30,13 @@ record StoreCommit(
     byte[] encode() {
         FieldBuffer out = FieldBuffer.empty();
         out.putOptional(image, out::putBytes);
-        out.putList(entries, entry -> out.putPosition(entry.position())
-                .putLong(entry.agreedTimeMillis())
-                .putSession(entry.session())
-                .putBytes(entry.command())
-                .putLong(CommitTimes.toMicros(entry.commitTime())));
+        out.putList(
+                entries,
+                entry -> out.putPosition(entry.position())
+                        .putLong(entry.agreedTimeMillis())
+                        .putSession(entry.session())
+                        .putBytes(entry.command())
+                        .putLong(CommitTimes.toMicros(entry.commitTime())));
         out.putList(metadata.entrySet(), each -> out.putLong(each.getKey()).putBytes(each.getValue()));
         out.putOptional(lastPosition, out::putPosition);
         Value content = Value.of(out.toArray());

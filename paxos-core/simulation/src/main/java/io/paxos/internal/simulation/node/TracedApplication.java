@@ -218,7 +218,7 @@ final class TracedApplication implements Application {
         }
         for (Entry entry : laterEntries) {
             KeyedCommand keyed = KeyedCommand.in(entry.command());
-            var unused = keyed == null
+            var _ = keyed == null
                     ? machine.apply(OperationPayload.unwrap(entry))
                     : counts().apply(keyed, entry, cluster.firstSlot());
         }

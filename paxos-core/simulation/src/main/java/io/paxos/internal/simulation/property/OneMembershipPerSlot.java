@@ -77,14 +77,13 @@ public final class OneMembershipPerSlot implements Property {
     }
 
     private @Nullable String checkRecord(MemberId member, DurableRecord record) {
-        if (record instanceof DurableRecord.Accepted accepted) {
-            return checkProposal(accepted.proposal());
-        } else if (record instanceof DurableRecord.MembershipUpdated updated) {
-            return checkHistory(member, updated.history());
-        } else if (record instanceof DurableRecord.KnownChosen mark) {
-            return checkHistoryUpTo(member, mark.slot());
-        }
-        return record instanceof DurableRecord.Trimmed trimmed ? checkHistoryUpTo(member, trimmed.floor()) : null;
+        return switch (record) {
+            case DurableRecord.Accepted accepted -> checkProposal(accepted.proposal());
+            case DurableRecord.MembershipUpdated updated -> checkHistory(member, updated.history());
+            case DurableRecord.KnownChosen mark -> checkHistoryUpTo(member, mark.slot());
+            default ->
+                record instanceof DurableRecord.Trimmed trimmed ? checkHistoryUpTo(member, trimmed.floor()) : null;
+        };
     }
 
     private @Nullable String checkRecovery(DurableState recovered) {

@@ -48,19 +48,22 @@ final class ProposalsStayInScope implements Property {
 
     @Override
     public @Nullable String observe(TraceEvent event) {
-        if (event instanceof TraceEvent.MessageSent sent) {
-            return onSent(sent.from(), sent.message());
-        } else if (event instanceof TraceEvent.Forced forced) {
-            return ObservedMemberships.firstViolation(forced, this::checkRecord);
-        } else if (event instanceof TraceEvent.Applied applied) {
-            raiseKnownChosen(applied.node(), applied.proposal().slot());
-        } else if (event instanceof TraceEvent.Started started) {
-            NodeId node = started.member().node();
-            MembershipHistory history = started.remembered().history();
-            knownChosen.put(node, started.remembered().knownChosen());
-            completedFrom.put(node, history != null && history.isComplete() ? history.effectiveFrom() : 0);
-        } else {
-            memberships.observe(event);
+        switch (event) {
+            case TraceEvent.MessageSent sent -> {
+                return onSent(sent.from(), sent.message());
+            }
+            case TraceEvent.Forced forced -> {
+                return ObservedMemberships.firstViolation(forced, this::checkRecord);
+            }
+            case TraceEvent.Applied applied ->
+                raiseKnownChosen(applied.node(), applied.proposal().slot());
+            case TraceEvent.Started started -> {
+                NodeId node = started.member().node();
+                MembershipHistory history = started.remembered().history();
+                knownChosen.put(node, started.remembered().knownChosen());
+                completedFrom.put(node, history != null && history.isComplete() ? history.effectiveFrom() : 0);
+            }
+            default -> memberships.observe(event);
         }
         return null;
     }

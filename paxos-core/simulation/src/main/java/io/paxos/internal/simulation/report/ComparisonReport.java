@@ -162,8 +162,10 @@ public final class ComparisonReport {
         out.close().newLine();
         drawTable(out, "All clients", ComparisonResult::overall);
         for (String name : regionNames()) {
-            drawTable(out, "Clients in " + name, result -> result.regions()
-                    .get(regionNames().indexOf(name)));
+            drawTable(
+                    out,
+                    "Clients in " + name,
+                    result -> result.regions().get(regionNames().indexOf(name)));
         }
         out.element("h2", "Legend").open("dl");
         COLUMNS.forEach(column -> out.element("dt", column.title).element("dd", column.meaning));

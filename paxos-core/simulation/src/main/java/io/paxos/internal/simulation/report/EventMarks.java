@@ -25,32 +25,26 @@ record EventMarks(PageLayout page, TimeScale scale, LabelLayout labels, Markup o
     }
 
     void draw(TraceEvent event) {
-        if (event instanceof TraceEvent.Chosen chosen) {
-            drawChosen(chosen);
-        } else if (event instanceof TraceEvent.Applied applied) {
-            drawTick(event, applied.node(), "applied", 1);
-        } else if (event instanceof TraceEvent.Forced forced) {
-            drawTick(event, forced.member().node(), "forced", -1);
-        } else if (event instanceof TraceEvent.Paused paused) {
-            drawPause(paused);
-        } else if (event instanceof TraceEvent.RunBegan) {
-            drawHorizontalLine(event, "run began");
-        } else if (event instanceof TraceEvent.FaultsEnded) {
-            drawHorizontalLine(event, "faults ended");
-        } else if (event instanceof TraceEvent.RunEnded) {
-            drawHorizontalLine(event, "run ended");
-        } else if (event instanceof TraceEvent.MembershipChanged changed) {
-            drawHorizontalLine(
-                    event,
-                    "membership " + changed.history().current().version()
-                            + (changed.history().isComplete() ? " in effect" : " chosen"));
-        } else if (event instanceof TraceEvent.ChangeRequested requested) {
-            drawSymbol(event, requested.node(), "±", "change " + requested.change() + " requested", "well");
-        } else if (event instanceof TraceEvent.ChangeAnswered answered) {
-            String outcome = answered.answer().name().toLowerCase(Locale.ROOT);
-            drawSymbol(event, answered.node(), "±", "change " + answered.change() + " " + outcome, "well");
-        } else {
-            drawProcessEvent(event);
+        switch (event) {
+            case TraceEvent.Chosen chosen -> drawChosen(chosen);
+            case TraceEvent.Applied applied -> drawTick(event, applied.node(), "applied", 1);
+            case TraceEvent.Forced forced -> drawTick(event, forced.member().node(), "forced", -1);
+            case TraceEvent.Paused paused -> drawPause(paused);
+            case TraceEvent.RunBegan _ -> drawHorizontalLine(event, "run began");
+            case TraceEvent.FaultsEnded _ -> drawHorizontalLine(event, "faults ended");
+            case TraceEvent.RunEnded _ -> drawHorizontalLine(event, "run ended");
+            case TraceEvent.MembershipChanged changed ->
+                drawHorizontalLine(
+                        event,
+                        "membership " + changed.history().current().version()
+                                + (changed.history().isComplete() ? " in effect" : " chosen"));
+            case TraceEvent.ChangeRequested requested ->
+                drawSymbol(event, requested.node(), "±", "change " + requested.change() + " requested", "well");
+            case TraceEvent.ChangeAnswered answered -> {
+                String outcome = answered.answer().name().toLowerCase(Locale.ROOT);
+                drawSymbol(event, answered.node(), "±", "change " + answered.change() + " " + outcome, "well");
+            }
+            default -> drawProcessEvent(event);
         }
         out.newLine();
     }

@@ -101,30 +101,31 @@ final class EventTimeline {
     }
 
     private void addEvent(TraceEvent event, boolean isInWindow) {
-        if (event instanceof TraceEvent.MessageSent
-                || event instanceof TraceEvent.MessageDelivered
-                || event instanceof TraceEvent.MessageDropped) {
-            addMessageEvent(event);
-        } else if (event instanceof TraceEvent.ClientInvoked
-                || event instanceof TraceEvent.ClientAnswered
-                || event instanceof TraceEvent.Executed) {
-            addOperationEvent(event);
-        } else if (event instanceof TraceEvent.PartitionBegan began) {
-            openPartitions.put(began.id(), began);
-            began.cut().forEach(link -> addNodes(link.from(), link.to()));
-        } else if (event instanceof TraceEvent.PartitionEnded ended) {
-            TraceEvent.PartitionBegan began = openPartitions.remove(ended.id());
-            if (began != null) {
-                partitions.add(new PartitionSpan(began, ended.atMicros()));
+        switch (event) {
+            case TraceEvent.MessageSent _, TraceEvent.MessageDelivered _, TraceEvent.MessageDropped _ ->
+                addMessageEvent(event);
+            case TraceEvent.ClientInvoked _, TraceEvent.ClientAnswered _, TraceEvent.Executed _ ->
+                addOperationEvent(event);
+            case TraceEvent.PartitionBegan began -> {
+                openPartitions.put(began.id(), began);
+                began.cut().forEach(link -> addNodes(link.from(), link.to()));
             }
-        } else if (event instanceof TraceEvent.LeaderChanged changed) {
-            addNodes(changed.node());
-            endLeadership(changed.node(), changed.atMicros());
-            leaders.put(changed.node(), changed);
-        } else {
-            addProcessEvent(event);
-            if (isInWindow || (event instanceof TraceEvent.Paused paused && paused.untilMicros() > firstMicros)) {
-                points.add(event);
+            case TraceEvent.PartitionEnded ended -> {
+                TraceEvent.PartitionBegan began = openPartitions.remove(ended.id());
+                if (began != null) {
+                    partitions.add(new PartitionSpan(began, ended.atMicros()));
+                }
+            }
+            case TraceEvent.LeaderChanged changed -> {
+                addNodes(changed.node());
+                endLeadership(changed.node(), changed.atMicros());
+                leaders.put(changed.node(), changed);
+            }
+            default -> {
+                addProcessEvent(event);
+                if (isInWindow || (event instanceof TraceEvent.Paused paused && paused.untilMicros() > firstMicros)) {
+                    points.add(event);
+                }
             }
         }
     }

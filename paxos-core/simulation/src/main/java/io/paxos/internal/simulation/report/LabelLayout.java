@@ -29,7 +29,7 @@ final class LabelLayout {
                         .flatMap(List::stream)
                         .noneMatch(other -> other.left < left + width && left < other.right);
         if (isFree) {
-            byBaseline.computeIfAbsent(baseline, unused -> new ArrayList<>()).add(new Extent(left, left + width));
+            byBaseline.computeIfAbsent(baseline, _ -> new ArrayList<>()).add(new Extent(left, left + width));
         }
         return isFree;
     }

@@ -94,37 +94,26 @@ enum MessageStyle {
 
     /** Returns the label of an arrow; empty for frequent or minor messages. */
     static String label(Message message) {
-        if (message instanceof Message.Prepare prepare) {
-            return "prepare " + prepare.ballot() + " from " + prepare.from();
-        } else if (message instanceof Message.Promise promise) {
-            int proposalCount = promise.votes().size() + promise.chosen().size();
-            return "promise " + promise.ballot() + (proposalCount == 0 ? "" : " +" + proposalCount);
-        } else if (message instanceof Message.Accept accept) {
-            return "accept " + accept.proposal().slot();
-        } else if (message instanceof Message.Accepted accepted) {
-            return "accepted " + range(accepted.slots());
-        } else if (message instanceof Message.Rejected rejected) {
-            return "rejected, promised " + rejected.promised();
-        } else if (message instanceof Message.Canvass) {
-            return "canvass";
-        } else if (message instanceof Message.CanvassReply reply) {
-            return reply.granted() ? "yes" : "no";
-        } else if (message instanceof Message.LeadershipOffer) {
-            return "offer leadership";
-        } else if (message instanceof Message.ReadPointRequest) {
-            return "read point?";
-        } else if (message instanceof Message.ReadPointAnswer answer) {
-            return "read from " + answer.point();
-        } else if (message instanceof Message.ChosenNotice notice) {
-            return "chosen " + range(notice.slots());
-        } else if (message instanceof Message.CatchUpRequest request) {
-            return "catch up " + range(request.slots());
-        } else if (message instanceof Message.CatchUpPage page) {
-            return "page +" + page.chosen().size();
-        } else if (message instanceof Message.Forward forward) {
-            return "forward " + forward.commands().size();
-        }
-        return "";
+        return switch (message) {
+            case Message.Prepare prepare -> "prepare " + prepare.ballot() + " from " + prepare.from();
+            case Message.Promise promise -> {
+                int proposalCount = promise.votes().size() + promise.chosen().size();
+                yield "promise " + promise.ballot() + (proposalCount == 0 ? "" : " +" + proposalCount);
+            }
+            case Message.Accept accept -> "accept " + accept.proposal().slot();
+            case Message.Accepted accepted -> "accepted " + range(accepted.slots());
+            case Message.Rejected rejected -> "rejected, promised " + rejected.promised();
+            case Message.Canvass _ -> "canvass";
+            case Message.CanvassReply reply -> reply.granted() ? "yes" : "no";
+            case Message.LeadershipOffer _ -> "offer leadership";
+            case Message.ReadPointRequest _ -> "read point?";
+            case Message.ReadPointAnswer answer -> "read from " + answer.point();
+            case Message.ChosenNotice notice -> "chosen " + range(notice.slots());
+            case Message.CatchUpRequest request -> "catch up " + range(request.slots());
+            case Message.CatchUpPage page -> "page +" + page.chosen().size();
+            case Message.Forward forward -> "forward " + forward.commands().size();
+            default -> "";
+        };
     }
 
     private static String range(SlotRange slots) {

@@ -112,30 +112,21 @@ public final class Recording implements Property {
         private final Map<Long, TraceEvent> inFlight = new LinkedHashMap<>();
 
         void absorb(TraceEvent event) {
-            if (event instanceof TraceEvent.RunBegan || event instanceof TraceEvent.FaultsEnded) {
-                phaseEvents.put(event.kind().name(), event);
-            } else if (event instanceof TraceEvent.Started started) {
-                absorbProcessEvent(started.member().node(), started);
-            } else if (event instanceof TraceEvent.Crashed crashed) {
-                absorbProcessEvent(crashed.node(), crashed);
-            } else if (event instanceof TraceEvent.Stopped stopped) {
-                absorbProcessEvent(stopped.node(), stopped);
-            } else if (event instanceof TraceEvent.LostForGood lost) {
-                absorbProcessEvent(lost.node(), lost);
-            } else if (event instanceof TraceEvent.Paused paused) {
-                pauses.put(paused.node(), paused);
-            } else if (event instanceof TraceEvent.LeaderChanged changed) {
-                leaders.put(changed.node(), changed);
-            } else if (event instanceof TraceEvent.PartitionBegan began) {
-                partitions.put(began.id(), began);
-            } else if (event instanceof TraceEvent.PartitionEnded ended) {
-                partitions.remove(ended.id());
-            } else if (event instanceof TraceEvent.ClientInvoked invoked) {
-                operations.put(invoked.operation(), invoked);
-            } else if (event instanceof TraceEvent.ClientAnswered answered) {
-                operations.remove(answered.operation());
-            } else {
-                absorbMessage(event);
+            switch (event) {
+                case TraceEvent.RunBegan _, TraceEvent.FaultsEnded _ ->
+                    phaseEvents.put(event.kind().name(), event);
+                case TraceEvent.Started started ->
+                    absorbProcessEvent(started.member().node(), started);
+                case TraceEvent.Crashed crashed -> absorbProcessEvent(crashed.node(), crashed);
+                case TraceEvent.Stopped stopped -> absorbProcessEvent(stopped.node(), stopped);
+                case TraceEvent.LostForGood lost -> absorbProcessEvent(lost.node(), lost);
+                case TraceEvent.Paused paused -> pauses.put(paused.node(), paused);
+                case TraceEvent.LeaderChanged changed -> leaders.put(changed.node(), changed);
+                case TraceEvent.PartitionBegan began -> partitions.put(began.id(), began);
+                case TraceEvent.PartitionEnded ended -> partitions.remove(ended.id());
+                case TraceEvent.ClientInvoked invoked -> operations.put(invoked.operation(), invoked);
+                case TraceEvent.ClientAnswered answered -> operations.remove(answered.operation());
+                default -> absorbMessage(event);
             }
         }
 

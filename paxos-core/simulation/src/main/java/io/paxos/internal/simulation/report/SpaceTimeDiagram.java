@@ -26,6 +26,7 @@ final class SpaceTimeDiagram {
         "#3d7edb", "#e8893c", "#3aa655", "#b05cc6", "#d9b310", "#2aa5a5", "#d85a7f", "#7a6ad8", "#8b6d4b", "#6f8a1e"
     };
 
+    @SuppressWarnings("InlineFormatString") // The template is too long for its call.
     private static final String ARROW_HEAD = """
             <marker id="h-%s" viewBox="0 0 8 8" refX="7" refY="4" markerUnits="userSpaceOnUse" markerWidth="7" \
             markerHeight="7" orient="auto"><path d="M0 1 L8 4 L0 7 z" fill="%s"/></marker>""";

@@ -41,8 +41,9 @@ final class Tooltips {
 
     private static String describeForce(TraceEvent.Forced forced) {
         StringBuilder text = new StringBuilder(forced.member().node().toString()).append(" forced to disk:");
-        forced.records().stream().limit(RECORDS_SHOWN_MAX).forEach(record -> text.append("\n  ")
-                .append(describeRecord(record)));
+        forced.records().stream()
+                .limit(RECORDS_SHOWN_MAX)
+                .forEach(record -> text.append("\n  ").append(describeRecord(record)));
         if (forced.records().size() > RECORDS_SHOWN_MAX) {
             text.append("\n  and " + (forced.records().size() - RECORDS_SHOWN_MAX) + " more");
         }
@@ -50,18 +51,18 @@ final class Tooltips {
     }
 
     private static String describeRecord(DurableRecord record) {
-        if (record instanceof DurableRecord.Promised promised) {
-            return "promised " + promised.ballot();
-        } else if (record instanceof DurableRecord.Accepted accepted) {
-            return "accepted slot " + accepted.proposal().slot() + " at "
-                    + accepted.proposal().ballot() + ", " + accepted.proposal().value();
-        } else if (record instanceof DurableRecord.Chosen chosen) {
-            return "chosen slot " + chosen.proposal().slot() + " at "
-                    + chosen.proposal().ballot() + ", " + chosen.proposal().value();
-        } else if (record instanceof DurableRecord.KnownChosen known) {
-            return "known chosen up to " + known.slot();
-        }
-        return MessageStyle.truncate(record.toString());
+        return switch (record) {
+            case DurableRecord.Promised promised -> "promised " + promised.ballot();
+            case DurableRecord.Accepted accepted ->
+                "accepted slot " + accepted.proposal().slot() + " at "
+                        + accepted.proposal().ballot() + ", "
+                        + accepted.proposal().value();
+            case DurableRecord.Chosen chosen ->
+                "chosen slot " + chosen.proposal().slot() + " at "
+                        + chosen.proposal().ballot() + ", " + chosen.proposal().value();
+            case DurableRecord.KnownChosen known -> "known chosen up to " + known.slot();
+            default -> MessageStyle.truncate(record.toString());
+        };
     }
 
     static String of(EventTimeline.Flight flight) {

@@ -79,14 +79,12 @@ public record FastMember(Member classic, FastVotes answers, FastVotes reported) 
         if (!group().isVoter(from)) {
             return new Step<>(this, Effects.NONE);
         }
-        if (message instanceof Accept accept && isFast(accept.ballot())) {
-            return onFastAccept(from, accept);
-        } else if (message instanceof Accepted accepted && isFast(accepted.ballot())) {
-            return onFastVote(from, accepted);
-        } else if (message instanceof Promise promise) {
-            return onPromise(from, promise);
-        }
-        return withClassic(classic.onMessage(from, message), reported);
+        return switch (message) {
+            case Accept accept when isFast(accept.ballot()) -> onFastAccept(from, accept);
+            case Accepted accepted when isFast(accepted.ballot()) -> onFastVote(from, accepted);
+            case Promise promise -> onPromise(from, promise);
+            default -> withClassic(classic.onMessage(from, message), reported);
+        };
     }
 
     /** Votes for the first value only. A later proposer receives that vote, and can thus detect the collision. */

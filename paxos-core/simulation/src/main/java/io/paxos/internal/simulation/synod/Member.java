@@ -70,20 +70,17 @@ public record Member(MemberId self, Acceptor acceptor, Proposer proposer, Learne
         if (!proposer.group().isVoter(from)) {
             return new Step<>(this, Effects.NONE);
         }
-        if (message instanceof Prepare prepare) {
-            return isOwnedBy(prepare.ballot(), from) ? withAcceptor(acceptor.onPrepare(from, prepare)) : ignore();
-        } else if (message instanceof Accept accept) {
-            return isOwnedBy(accept.ballot(), from) ? withAcceptor(acceptor.onAccept(from, accept)) : ignore();
-        } else if (message instanceof Promise promise) {
-            return withProposer(proposer.onPromise(self, from, promise));
-        } else if (message instanceof Rejected rejected) {
-            return withProposer(proposer.onRejected(rejected));
-        } else if (message instanceof Accepted accepted) {
-            return withLearner(learner.onAccepted(self, from, accepted));
-        } else if (message instanceof Chosen chosen) {
-            return withLearner(learner.onChosen(chosen));
-        }
-        throw new IllegalStateException("no role for " + message);
+        return switch (message) {
+            case Prepare prepare ->
+                isOwnedBy(prepare.ballot(), from) ? withAcceptor(acceptor.onPrepare(from, prepare)) : ignore();
+            case Accept accept ->
+                isOwnedBy(accept.ballot(), from) ? withAcceptor(acceptor.onAccept(from, accept)) : ignore();
+            case Promise promise -> withProposer(proposer.onPromise(self, from, promise));
+            case Rejected rejected -> withProposer(proposer.onRejected(rejected));
+            case Accepted accepted -> withLearner(learner.onAccepted(self, from, accepted));
+            case Chosen chosen -> withLearner(learner.onChosen(chosen));
+            default -> throw new IllegalStateException("no role for " + message);
+        };
     }
 
     /** Only the member that created a ballot, its owner, may send requests with that ballot. */

@@ -45,35 +45,34 @@ public final class Fingerprint {
 
     void add(TraceEvent event) {
         add(event.kind().ordinal()).add(event.atMicros());
-        if (event instanceof TraceEvent.MessageSent sent) {
-            add(sent.id()).add(sent.from().number()).add(sent.to().number()).add(sent.bytes());
-            add(sent.message().getClass().getSimpleName());
-        } else if (event instanceof TraceEvent.MessageDelivered delivered) {
-            add(delivered.id());
-        } else if (event instanceof TraceEvent.MessageDropped dropped) {
-            add(dropped.id()).add(dropped.loss().ordinal());
-        } else if (event instanceof TraceEvent.Forced forced) {
-            add(forced.member().incarnation().bits()).add(forced.records().size());
-        } else if (event instanceof TraceEvent.Applied applied) {
-            add(applied.node().number()).add(applied.chain());
-        } else if (event instanceof TraceEvent.Executed executed) {
-            add(executed.node().number()).add(executed.operation()).add(executed.resultChecksum());
-        } else if (event instanceof TraceEvent.Chosen chosen) {
-            add(chosen.proposal());
-        } else if (event instanceof TraceEvent.Started started) {
-            add(started.remembered());
-        } else if (event instanceof TraceEvent.LeaderChanged changed) {
-            add(changed.node().number()).add(changed.leader());
-        } else if (event instanceof TraceEvent.Measured measured) {
-            add(measured.node().number()).add(measured.inboxBytes()).add(measured.submittedBytes());
-        } else if (event instanceof TraceEvent.ClientInvoked invoked) {
-            add(invoked.operation()).add(invoked.client()).add(invoked.node().number());
-        } else if (event instanceof TraceEvent.ClientAnswered answered) {
-            add(answered.operation())
-                    .add(answered.answer().ordinal())
-                    .add(answered.node().number());
-        } else {
-            add(event.toString());
+        switch (event) {
+            case TraceEvent.MessageSent sent -> {
+                add(sent.id()).add(sent.from().number()).add(sent.to().number()).add(sent.bytes());
+                add(sent.message().getClass().getSimpleName());
+            }
+            case TraceEvent.MessageDelivered delivered -> add(delivered.id());
+            case TraceEvent.MessageDropped dropped ->
+                add(dropped.id()).add(dropped.loss().ordinal());
+            case TraceEvent.Forced forced ->
+                add(forced.member().incarnation().bits()).add(forced.records().size());
+            case TraceEvent.Applied applied -> add(applied.node().number()).add(applied.chain());
+            case TraceEvent.Executed executed ->
+                add(executed.node().number()).add(executed.operation()).add(executed.resultChecksum());
+            case TraceEvent.Chosen chosen -> add(chosen.proposal());
+            case TraceEvent.Started started -> add(started.remembered());
+            case TraceEvent.LeaderChanged changed ->
+                add(changed.node().number()).add(changed.leader());
+            case TraceEvent.Measured measured ->
+                add(measured.node().number()).add(measured.inboxBytes()).add(measured.submittedBytes());
+            case TraceEvent.ClientInvoked invoked ->
+                add(invoked.operation())
+                        .add(invoked.client())
+                        .add(invoked.node().number());
+            case TraceEvent.ClientAnswered answered ->
+                add(answered.operation())
+                        .add(answered.answer().ordinal())
+                        .add(answered.node().number());
+            default -> add(event.toString());
         }
     }
 

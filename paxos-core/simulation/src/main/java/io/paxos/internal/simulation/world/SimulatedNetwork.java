@@ -12,6 +12,7 @@ import io.paxos.model.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -186,7 +187,7 @@ public final class SimulatedNetwork {
                 delays.put(peer.id(), Duration.ofMillis(conditions.congestionMillis));
             }
         }
-        return delays;
+        return Collections.unmodifiableMap(delays);
     }
 
     /** Lets the fast links from one node count as backlogged, as an endless transfer would. */

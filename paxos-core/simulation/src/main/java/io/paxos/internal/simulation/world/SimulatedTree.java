@@ -40,8 +40,9 @@ public final class SimulatedTree implements DirectoryTree {
     /** Returns the contents of all files, by their paths in the node's directory. */
     public SortedMap<String, byte[]> copy() {
         SortedMap<String, byte[]> copy = new TreeMap<>();
-        root.current().forEach((directory, files) -> files.current()
-                .forEach((name, file) -> copy.put(PREFIX + directory + "/" + name, file.content())));
+        root.current()
+                .forEach((directory, files) -> files.current()
+                        .forEach((name, file) -> copy.put(PREFIX + directory + "/" + name, file.content())));
         return copy;
     }
 

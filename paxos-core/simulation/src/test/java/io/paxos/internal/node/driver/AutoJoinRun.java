@@ -148,8 +148,9 @@ final class AutoJoinRun {
                 .anyMatch(each -> each.problems().toString().contains("caught up"));
         return cluster.history.isComplete()
                 && !isPending
-                && cluster.voters().stream().allMatch(voter -> podsOf(voter.node()).stream()
-                        .allMatch(each -> each.directory.equals(voter) || hasVoted(each)))
+                && cluster.voters().stream()
+                        .allMatch(voter -> podsOf(voter.node()).stream()
+                                .allMatch(each -> each.directory.equals(voter) || hasVoted(each)))
                 && cluster.voters().contains(pod.directory);
     }
 

@@ -169,8 +169,10 @@ class LinearizabilityCheckerTest {
         };
         assertEquals(
                 "the model declares that client 1: poke -> ok [0, 1] changes nothing, but it changes 0 to 1",
-                assertThrows(IllegalStateException.class, () -> LinearizabilityChecker.of(broken)
-                                .check(History.ofTimes(List.of(Operation.acknowledged(1, "poke", 0, 1)))))
+                assertThrows(
+                                IllegalStateException.class,
+                                () -> LinearizabilityChecker.of(broken)
+                                        .check(History.ofTimes(List.of(Operation.acknowledged(1, "poke", 0, 1)))))
                         .getMessage());
     }
 

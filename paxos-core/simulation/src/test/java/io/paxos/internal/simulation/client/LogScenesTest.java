@@ -69,8 +69,12 @@ class LogScenesTest {
         scene.cluster.setLogObserver(checks);
         SimulatedNode node = scene.node(1);
         awaitSnapshots(scene, 1);
-        node.process().enqueue(driver -> driver.log()
-                .hold(NAME, driver.log().firstSlot(), held -> driver.log().release(NAME, released -> {})));
+        node.process()
+                .enqueue(driver -> driver.log()
+                        .hold(
+                                NAME,
+                                driver.log().firstSlot(),
+                                held -> driver.log().release(NAME, released -> {})));
         awaitSnapshots(scene, 3);
         assertTrue(node.disk().list().contains("log-index"));
 

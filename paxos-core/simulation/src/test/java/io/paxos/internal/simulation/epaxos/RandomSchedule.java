@@ -161,9 +161,11 @@ final class RandomSchedule {
             running.remove(random.nextInt(running.size()));
         }
         inFlight.removeIf(sent -> random.nextBoolean());
-        runCalmly(running, () -> running.stream()
-                .flatMap(each -> each.disk.values().stream())
-                .allMatch(Instance::isCommitted));
+        runCalmly(
+                running,
+                () -> running.stream()
+                        .flatMap(each -> each.disk.values().stream())
+                        .allMatch(Instance::isCommitted));
         runCalmly(machines, () -> machines.stream().allMatch(Machine::isSettled));
     }
 

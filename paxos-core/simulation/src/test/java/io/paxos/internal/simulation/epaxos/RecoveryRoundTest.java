@@ -53,10 +53,10 @@ class RecoveryRoundTest {
         for (int from = 0; from < 3; from++) {
             Instance state =
                     from < supporters ? Instance.preAccepted(ORIGINAL, ORIGINAL.dependencies()) : table.get(ID);
-            var unused = round.onAnswer(from, new Promise(ID, BALLOT, state));
+            var _ = round.onAnswer(from, new Promise(ID, BALLOT, state));
         }
         for (int from = 0; from < 3; from++) {
-            var unused = round.onAnswer(from, new Rivals(ID, BALLOT, List.of(RIVAL), false));
+            var _ = round.onAnswer(from, new Rivals(ID, BALLOT, List.of(RIVAL), false));
         }
         assertNull(round.poll());
         return round;
@@ -95,7 +95,7 @@ class RecoveryRoundTest {
     void aValidatedProposalIsTheRivalOfALaterOne() {
         var acceptor = new InstanceAcceptor(table);
 
-        var unused = acceptor.answer(new Validate(RIVAL, BALLOT, new Proposal(8, InstanceSet.empty(5))));
+        var _ = acceptor.answer(new Validate(RIVAL, BALLOT, new Proposal(8, InstanceSet.empty(5))));
 
         assertEquals(
                 new Rivals(ID, BALLOT, List.of(RIVAL), false), acceptor.answer(new Validate(ID, BALLOT, ORIGINAL)));

@@ -230,10 +230,12 @@ class DivergedStateScenesTest {
             run.isMistakeHidden = true;
             run.miscalculate();
 
-            run.await("the reports and the files", () -> IntStream.rangeClosed(1, 3)
-                    .mapToObj(
-                            number -> run.scene.node(number).process().status().stateDifference())
-                    .allMatch(difference -> difference != null && difference.isSaved()));
+            run.await(
+                    "the reports and the files",
+                    () -> IntStream.rangeClosed(1, 3)
+                            .mapToObj(number ->
+                                    run.scene.node(number).process().status().stateDifference())
+                            .allMatch(difference -> difference != null && difference.isSaved()));
         }
     }
 

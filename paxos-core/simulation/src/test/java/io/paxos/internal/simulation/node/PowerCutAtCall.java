@@ -53,16 +53,12 @@ final class PowerCutAtCall implements CrashPoint {
     }
 
     private static @Nullable Step stepOf(SnapshotTask task) {
-        if (task instanceof SnapshotTask.Write
-                || task instanceof SnapshotTask.ResumeWrite
-                || task instanceof SnapshotTask.Flush) {
-            return Step.WRITE;
-        } else if (task instanceof SnapshotTask.Receive) {
-            return Step.RECEIVE;
-        } else if (task instanceof SnapshotTask.Store) {
-            return Step.STORE;
-        }
-        return task instanceof SnapshotTask.Finish ? Step.FINISH : null;
+        return switch (task) {
+            case SnapshotTask.Write _, SnapshotTask.ResumeWrite _, SnapshotTask.Flush _ -> Step.WRITE;
+            case SnapshotTask.Receive _ -> Step.RECEIVE;
+            case SnapshotTask.Store _ -> Step.STORE;
+            default -> task instanceof SnapshotTask.Finish ? Step.FINISH : null;
+        };
     }
 
     @Override

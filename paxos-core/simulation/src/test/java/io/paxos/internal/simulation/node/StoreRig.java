@@ -151,8 +151,8 @@ public final class StoreRig {
     }
 
     public static <T> T reporting(Class<T> type, T target, LongSupplier usableBytes) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     try {
                         return method.getName().equals("usableBytes")
                                 ? usableBytes.getAsLong()

@@ -186,7 +186,7 @@ final class Incident {
         List<NodeId> silent = new ArrayList<>(votersWith(
                 members, voter -> !hasFailed(voter) && !answers(voter) && !passed.containsKey(voter.node())));
         silent.addAll(learnersWith(members, learner -> kindsOf(learner).isEmpty() && !isKnownToRun(learner)));
-        return silent;
+        return Collections.unmodifiableList(silent);
     }
 
     /**

@@ -211,27 +211,28 @@ public final class MemberDuties {
 
     /** Handles a message about members. Returns false if the caller must still pass the message to the core. */
     public boolean take(MemberId from, Message message) {
-        if (message instanceof Message.Addresses addresses) {
-            members.onAddresses(from.node(), addresses);
-        } else if (message instanceof Message.MemberState state) {
-            onState(from, state, OptionalInt.empty());
-        } else if (message instanceof Message.LimitedState limited) {
-            onState(from, limited.state(), OptionalInt.of(limited.automaticReleaseMax()));
-        } else if (message instanceof Message.Settings report) {
-            settings.onSettings(from.node(), report);
-        } else if (message instanceof Message.WitnessState state) {
-            snapshots.saver().witnessLog().onState(from, state);
-        } else if (message instanceof Message.DurableProgress progress) {
-            members.reports.add(from, progress, feed.knownChosen());
-            snapshots.saver().witnessLog().onProgress(from, progress);
-            Message counted =
-                    leaderMonitor.isSelfElected() ? futureVoters.discount(from, progress, members.history()) : progress;
-            core.stepAndDrain(new Event.MessageArrived(from, counted));
-        } else if (message instanceof Message.ChangeRequest request) {
-            futureVoters.onRequested(request.next());
-            return false;
-        } else {
-            return false;
+        switch (message) {
+            case Message.Addresses addresses -> members.onAddresses(from.node(), addresses);
+            case Message.MemberState state -> onState(from, state, OptionalInt.empty());
+            case Message.LimitedState limited ->
+                onState(from, limited.state(), OptionalInt.of(limited.automaticReleaseMax()));
+            case Message.Settings report -> settings.onSettings(from.node(), report);
+            case Message.WitnessState state -> snapshots.saver().witnessLog().onState(from, state);
+            case Message.DurableProgress progress -> {
+                members.reports.add(from, progress, feed.knownChosen());
+                snapshots.saver().witnessLog().onProgress(from, progress);
+                Message counted = leaderMonitor.isSelfElected()
+                        ? futureVoters.discount(from, progress, members.history())
+                        : progress;
+                core.stepAndDrain(new Event.MessageArrived(from, counted));
+            }
+            case Message.ChangeRequest request -> {
+                futureVoters.onRequested(request.next());
+                return false;
+            }
+            default -> {
+                return false;
+            }
         }
         reportsEndMillis = clock.iterationMillis() + reportMillisMax;
         return true;

@@ -6,6 +6,7 @@ import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.protocol.MemberProgress;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -120,6 +121,6 @@ final class ProgressReports {
                 percent.put(node, (int) (100 * report.progress.snapshotBytesReceived() / bytes));
             }
         });
-        return percent;
+        return Collections.unmodifiableMap(percent);
     }
 }

@@ -19,6 +19,7 @@ import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -171,7 +172,7 @@ public final class StateComparison {
             partners.addAll(members.learners());
         }
         partners.remove(self.node());
-        return partners;
+        return Collections.unmodifiableList(partners);
     }
 
     /** Keeps the lowest slot that is still ahead. A lagging member would never reach the latest one. */

@@ -98,6 +98,7 @@ public final class ClientSessions {
     }
 
     /** Detaches the receiver if it is the current one. */
+    @SuppressWarnings("ReferenceEquality") // Each connection has its own receiver.
     public void detach(SessionId session, SessionReceiver receiver) {
         attachLock.lock();
         try {

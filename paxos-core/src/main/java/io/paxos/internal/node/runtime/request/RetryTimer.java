@@ -19,7 +19,7 @@ public final class RetryTimer {
     /** Passes the task to the executor after the delay. Returns an action that cancels it, and frees the timer. */
     public static Runnable schedule(long delayMillis, Executor executor, Runnable task) {
         CompletableFuture<Boolean> timeout = new CompletableFuture<>();
-        var unused = timeout.thenAccept(isDue -> {
+        var _ = timeout.thenAccept(isDue -> {
             if (isDue) {
                 executor.execute(task);
             }

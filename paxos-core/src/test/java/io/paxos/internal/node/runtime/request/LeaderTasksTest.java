@@ -49,7 +49,7 @@ class LeaderTasksTest {
     @Test
     void aNewTokenRestartsTheTaskAndWakesItsBlockedLoop() throws InterruptedException {
         tasks.add((token, isActive, ended) -> {
-            var unused = ended.thenRun(Thread.currentThread()::interrupt);
+            var _ = ended.thenRun(Thread.currentThread()::interrupt);
             events.add("starts " + token);
             return new LinkedBlockingQueue<AutoCloseable>().take();
         });

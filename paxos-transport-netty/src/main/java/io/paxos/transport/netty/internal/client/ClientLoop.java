@@ -280,7 +280,7 @@ public final class ClientLoop {
         }
         if (!ended) {
             int millis = calls.isBusy() ? BUSY_TICK_MILLIS : IDLE_TICK_MILLIS;
-            Future<?> unused = loop.schedule(this::tick, millis, TimeUnit.MILLISECONDS);
+            Future<?> _ = loop.schedule(this::tick, millis, TimeUnit.MILLISECONDS);
         }
     }
 

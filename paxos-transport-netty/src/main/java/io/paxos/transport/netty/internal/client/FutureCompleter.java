@@ -53,7 +53,7 @@ public final class FutureCompleter {
         if (!queries.tryAdd(bytes)) {
             return false;
         }
-        var unused = answer.whenComplete((value, thrown) -> queries.release(bytes));
+        var _ = answer.whenComplete((value, thrown) -> queries.release(bytes));
         return true;
     }
 

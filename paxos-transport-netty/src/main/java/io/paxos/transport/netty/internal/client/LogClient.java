@@ -127,18 +127,13 @@ public final class LogClient implements RemoteReads.Port {
     }
 
     public void offer(Call request) {
-        if (request instanceof Call.Submission command) {
-            submit(command);
-        } else if (request instanceof Call.Lookup lookup) {
-            session.query(lookup.query());
-        } else if (request instanceof PendingRead read) {
-            reads.offer(read);
-        } else if (request instanceof LogCall call) {
-            log.offer(call);
-        } else if (request instanceof ReadyWaiter waiter) {
-            readyWaiters.add(waiter);
-        } else {
-            watches.update(((Call.WatchUpdate) request).watch());
+        switch (request) {
+            case Call.Submission command -> submit(command);
+            case Call.Lookup lookup -> session.query(lookup.query());
+            case PendingRead read -> reads.offer(read);
+            case LogCall call -> log.offer(call);
+            case ReadyWaiter waiter -> readyWaiters.add(waiter);
+            default -> watches.update(((Call.WatchUpdate) request).watch());
         }
     }
 
@@ -289,22 +284,23 @@ public final class LogClient implements RemoteReads.Port {
         if (message instanceof ClientMessage.Results results) {
             reported = reported.after(results.results()); // an earlier home relies on it too
         }
-        if (message instanceof ClientMessage.Answers answers) {
-            for (ReadAnswer answer : answers.answers()) {
-                if (RemoteWatches.isForWatch(answer)) {
-                    watches.onAnswer(answer, now);
-                } else {
-                    reads.answered(answer, now);
+        switch (message) {
+            case ClientMessage.Answers answers -> {
+                for (ReadAnswer answer : answers.answers()) {
+                    if (RemoteWatches.isForWatch(answer)) {
+                        watches.onAnswer(answer, now);
+                    } else {
+                        reads.answered(answer, now);
+                    }
                 }
             }
-        } else if (message instanceof ClientMessage.Page page) {
-            logLinks.onAnswer(link, page, now);
-        } else if (message instanceof ClientMessage.Leader report) {
-            selector.onLeaderReported(link, report.leader().node());
-            updateLeader();
-            router.onLeaderChanged(link, report.leader().node(), now);
-        } else {
-            router.onMessage(link, message, now);
+            case ClientMessage.Page page -> logLinks.onAnswer(link, page, now);
+            case ClientMessage.Leader report -> {
+                selector.onLeaderReported(link, report.leader().node());
+                updateLeader();
+                router.onLeaderChanged(link, report.leader().node(), now);
+            }
+            default -> router.onMessage(link, message, now);
         }
     }
 

@@ -302,6 +302,7 @@ public final class NodeConnection extends NodeLink {
         private FoundingId founding = FoundingId.NONE;
         private ClientRight grantedRight = ClientRight.ADMIN;
 
+        @SuppressWarnings("ReferenceEquality") // A channel is its identity.
         private boolean isCurrent(ChannelHandlerContext ctx) {
             return channel == ctx.channel();
         }

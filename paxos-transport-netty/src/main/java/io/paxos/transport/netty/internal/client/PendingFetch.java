@@ -199,21 +199,20 @@ final class PendingFetch {
     }
 
     private void onSuccess(int link, Page answer, long nowMillis) {
-        if (call instanceof LogCall.Read read) {
-            hasReachedEnd = true;
-            if (!answer.entries().isEmpty() || nowMillis >= read.waitUntilMillis()) {
-                complete(read.future(), new LogPage(answer.entries(), answer.next(), answer.appliedSlot()));
-            } else if (answer.next().compareTo(from) > 0) {
-                from = answer.next();
-                firstByNode.clear();
-                trimmedByNode.clear();
+        switch (call) {
+            case LogCall.Read read -> {
+                hasReachedEnd = true;
+                if (!answer.entries().isEmpty() || nowMillis >= read.waitUntilMillis()) {
+                    complete(read.future(), new LogPage(answer.entries(), answer.next(), answer.appliedSlot()));
+                } else if (answer.next().compareTo(from) > 0) {
+                    from = answer.next();
+                    firstByNode.clear();
+                    trimmedByNode.clear();
+                }
             }
-        } else if (call instanceof LogCall.Identify identify) {
-            complete(identify.future(), answer.log());
-        } else if (call instanceof LogCall.Bound bound && bound.isEnd()) {
-            complete(bound.future(), answer.next());
-        } else {
-            firstByNode.put(links.node(link), answer.next());
+            case LogCall.Identify identify -> complete(identify.future(), answer.log());
+            case LogCall.Bound bound when bound.isEnd() -> complete(bound.future(), answer.next());
+            default -> firstByNode.put(links.node(link), answer.next());
         }
     }
 

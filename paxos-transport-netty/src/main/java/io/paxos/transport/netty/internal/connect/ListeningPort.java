@@ -24,7 +24,7 @@ public final class ListeningPort {
             throws IOException {
         ChannelFuture binding = bootstrap.bind(resolved);
         if (!binding.awaitUninterruptibly(BIND_SECONDS_MAX, TimeUnit.SECONDS)) {
-            ChannelFuture unused = binding.channel().close();
+            var _ = binding.channel().close();
             throw new IOException("cannot bind " + address + " in " + BIND_SECONDS_MAX + " s");
         }
         if (!binding.isSuccess()) {

@@ -7,6 +7,7 @@ import io.netty.util.Version;
 import io.paxos.internal.base.jvm.OldestVersions;
 import io.paxos.internal.base.log.Loggers;
 import java.lang.module.ModuleDescriptor;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -145,7 +146,7 @@ public final class NettyVersion {
         } catch (LinkageError noNetty) {
             return Map.of();
         }
-        return versions;
+        return Collections.unmodifiableMap(versions);
     }
 
     /** Fails here, and not later on an event loop, if the buffers do not fit the common jar. */

@@ -78,7 +78,7 @@ final class AppliedSlotWatch {
         isNeeded = false;
         if (!isStopScheduled) {
             isStopScheduled = true;
-            Future<?> unused = channel.eventLoop().schedule(this::stopIfUnused, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+            Future<?> _ = channel.eventLoop().schedule(this::stopIfUnused, LINGER_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -181,7 +181,7 @@ final class EndpointFetches {
         fetch.wasRead = true;
         boolean isLast = fetch.isExpired;
         Duration wait = isLast && applied.slot() < fetch.from.slot() ? Duration.ZERO : LAG;
-        var unused = log.call(reader -> reader.read(fetch.from, wait))
+        var _ = log.call(reader -> reader.read(fetch.from, wait))
                 .whenComplete((page, thrown) -> runOnLoop(() -> onRead(fetch, isLast, page, thrown)));
     }
 

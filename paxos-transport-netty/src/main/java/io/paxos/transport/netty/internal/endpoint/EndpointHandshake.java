@@ -43,7 +43,7 @@ final class EndpointHandshake {
                     RateLimitedLog.Kind.UNIDENTIFIED,
                     endpoint.name() + ": closed a connection from " + evicted.remoteAddress()
                             + ": too many connections have sent no hello, and this was the oldest");
-            Future<?> unused = evicted.close();
+            var _ = evicted.close();
         }
         int millis = endpoint.limits.helloTimeoutMillis();
         timeout = channel.eventLoop()

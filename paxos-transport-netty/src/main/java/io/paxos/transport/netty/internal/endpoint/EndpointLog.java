@@ -47,15 +47,21 @@ final class EndpointLog {
     }
 
     void locate(Locate locate) {
-        forward(locate.id(), FoundingId.NONE, reader -> (locate.isEnd() ? reader.end() : reader.first())
-                .thenApply(position -> Page.at(locate.id(), position)));
+        forward(
+                locate.id(),
+                FoundingId.NONE,
+                reader -> (locate.isEnd() ? reader.end() : reader.first())
+                        .thenApply(position -> Page.at(locate.id(), position)));
     }
 
     void hold(Hold hold) {
         String name = hold.name().text();
         Position from = hold.from();
-        forward(hold.id(), hold.log(), reader -> (from == null ? reader.release(name) : reader.hold(name, from))
-                .thenApply(result -> Page.at(hold.id(), Position.FIRST).withOtherMembers(result.missed())));
+        forward(
+                hold.id(),
+                hold.log(),
+                reader -> (from == null ? reader.release(name) : reader.hold(name, from))
+                        .thenApply(result -> Page.at(hold.id(), Position.FIRST).withOtherMembers(result.missed())));
     }
 
     /** @param expected the log that the request is meant for, or none for any log */
@@ -75,7 +81,7 @@ final class EndpointLog {
             return;
         }
         shortRequests.incrementAndGet();
-        var unused = log.call(request).whenComplete((page, thrown) -> {
+        var _ = log.call(request).whenComplete((page, thrown) -> {
             shortRequests.decrementAndGet();
             log.shortRequests().release();
             node.enqueue((thrown == null ? page : ServedLog.answerOf(id, thrown)).withLog(logId));

@@ -60,33 +60,27 @@ final class EndpointRequests implements ConnectionRequests {
 
     @Override
     public void serve(ClientMessage message) {
-        if (message instanceof ClientMessage.Submit submit) {
-            refuseIfViolation(sessions.submit(submit.commands()));
-            if (intake.isFull()) {
-                submitBatch();
+        switch (message) {
+            case ClientMessage.Submit submit -> {
+                refuseIfViolation(sessions.submit(submit.commands()));
+                if (intake.isFull()) {
+                    submitBatch();
+                }
             }
-        } else if (message instanceof ClientMessage.Reads request) {
-            submitReads(request.reads());
-        } else if (message instanceof ClientMessage.Attach attach) {
-            sessions.detach(attach.session());
-            submitBatch(); // commands of other sessions need not wait until this one is attached
-            refuseIfViolation(sessions.attach(attach.session(), attach.boot()));
-        } else if (message instanceof ClientMessage.Detach detach) {
-            sessions.detach(detach.session());
-        } else if (message instanceof ClientMessage.Subscribe subscribe) {
-            watches.add(subscribe.id(), subscribe.query());
-        } else if (message instanceof ClientMessage.Unsubscribe unsubscribe) {
-            watches.remove(unsubscribe.id());
-        } else if (message instanceof ClientMessage.Fetch fetch) {
-            log.fetch(fetch);
-        } else if (message instanceof ClientMessage.Locate locate) {
-            log.locate(locate);
-        } else if (message instanceof ClientMessage.Hold hold) {
-            log.hold(hold);
-        } else if (message instanceof ClientMessage.Await await) {
-            outcomes.add(await);
-        } else {
-            connection.onViolation("a message that clients do not send: " + ClientMessageKind.of(message));
+            case ClientMessage.Reads request -> submitReads(request.reads());
+            case ClientMessage.Attach attach -> {
+                sessions.detach(attach.session());
+                submitBatch(); // commands of other sessions need not wait until this one is attached
+                refuseIfViolation(sessions.attach(attach.session(), attach.boot()));
+            }
+            case ClientMessage.Detach detach -> sessions.detach(detach.session());
+            case ClientMessage.Subscribe subscribe -> watches.add(subscribe.id(), subscribe.query());
+            case ClientMessage.Unsubscribe unsubscribe -> watches.remove(unsubscribe.id());
+            case ClientMessage.Fetch fetch -> log.fetch(fetch);
+            case ClientMessage.Locate locate -> log.locate(locate);
+            case ClientMessage.Hold hold -> log.hold(hold);
+            case ClientMessage.Await await -> outcomes.add(await);
+            default -> connection.onViolation("a message that clients do not send: " + ClientMessageKind.of(message));
         }
     }
 

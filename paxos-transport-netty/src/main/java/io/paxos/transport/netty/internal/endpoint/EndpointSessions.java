@@ -207,8 +207,9 @@ final class EndpointSessions {
     boolean filtersAny(List<Command> commands) {
         CommandFilter filter = endpoint.filter();
         return filter != null
-                && commands.stream().anyMatch(command -> filter.refusalOf(node.group, command)
-                        .isPresent());
+                && commands.stream()
+                        .anyMatch(
+                                command -> filter.refusalOf(node.group, command).isPresent());
     }
 
     /** Rejects the first invalid or filtered command of each session. Returns those that may still reach the log. */
@@ -225,12 +226,11 @@ final class EndpointSessions {
 
     private @Nullable Objection objectionTo(Command command) {
         CommandFilter filter = endpoint.filter();
-        Optional<String> reason =
-                switch (command.kind()) {
-                    case COMMAND -> node.gateway().validate(command.payload());
-                    case TRANSACTION -> node.gateway().validateTransaction(command);
-                    default -> Optional.empty();
-                };
+        Optional<String> reason = switch (command.kind()) {
+            case COMMAND -> node.gateway().validate(command.payload());
+            case TRANSACTION -> node.gateway().validateTransaction(command);
+            default -> Optional.empty();
+        };
         if (reason.isEmpty() && filter != null) {
             reason = filter.refusalOf(node.group, command);
         }

@@ -190,7 +190,7 @@ final class EndpointWatches {
         long roundNanos = channel.eventLoop().ticker().nanoTime() - roundStartNanos;
         long nanos = Math.max(PAUSE_NANOS_MIN, Math.min(PAUSE_NANOS_MAX, roundNanos));
         paused = true;
-        Future<?> unused = channel.eventLoop().schedule(this::endPause, nanos, TimeUnit.NANOSECONDS);
+        Future<?> _ = channel.eventLoop().schedule(this::endPause, nanos, TimeUnit.NANOSECONDS);
     }
 
     private void endPause() {

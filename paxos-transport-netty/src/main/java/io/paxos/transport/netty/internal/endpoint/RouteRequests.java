@@ -42,7 +42,7 @@ final class RouteRequests {
             long id = nextConfirmation;
             nextConfirmation = 0;
             isConfirming = true;
-            var unused = host.confirmRoutes()
+            var _ = host.confirmRoutes()
                     .whenComplete((done, failure) -> connection.enqueue(new Confirmation(id, failure == null)));
         }
     }

@@ -56,6 +56,7 @@ final class ServedHost {
         return serve(group, host.group(group).orElse(null));
     }
 
+    @SuppressWarnings("ReferenceEquality") // The host keeps these objects until they change.
     private @Nullable ServedNode serve(int group, @Nullable SessionGateway gateway) {
         if (gateway == null) {
             return null;
@@ -114,6 +115,7 @@ final class ServedHost {
     }
 
     /** Returns the routes for a client that has the given revision. */
+    @SuppressWarnings("ReferenceEquality") // The host keeps these objects until they change.
     Routes routes(long knownRevision, long confirmation) {
         ClusterLayout layout = host.layout();
         if (layout.revision() <= knownRevision) {

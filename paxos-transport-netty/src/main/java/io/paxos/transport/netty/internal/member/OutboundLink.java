@@ -239,7 +239,7 @@ public final class OutboundLink implements PeerConnector.Listener {
     }
 
     void onTooLargeForPeer(int bytes) {
-        var unused = oversized.onDropped(bytes, System.nanoTime());
+        var _ = oversized.onDropped(bytes, System.nanoTime());
     }
 
     /** Returns null unless a recent frame to or from the peer was too large. */

@@ -134,10 +134,11 @@ public final class PeerRegistry {
     }
 
     /** Records that the connection closed. The peer's identity stays registered. */
+    @SuppressWarnings("ReferenceEquality") // A connection is its identity.
     synchronized void onConnectionClosed(NodeId node, AdmittedConnection connection) {
         registrations.computeIfPresent(
                 node,
-                (unused, known) -> known.connection() == connection
+                (_, known) -> known.connection() == connection
                         ? new Registration(known.member(), known.boot(), known.run(), known.remote(), null)
                         : known);
     }

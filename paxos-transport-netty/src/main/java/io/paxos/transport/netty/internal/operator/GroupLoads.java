@@ -36,8 +36,9 @@ public final class GroupLoads {
     static MemberListing addTo(MemberListing groups, PaxosHost<?> host, GroupRates rates) {
         ClusterLayout layout = host.layout();
         Map<Integer, String> loads = new HashMap<>();
-        host.runningGroups().forEach(own -> rates.commandsPerSecond(own.node())
-                .ifPresent(rate -> loads.put(own.number(), Long.toString(Math.round(rate)))));
+        host.runningGroups()
+                .forEach(own -> rates.commandsPerSecond(own.node())
+                        .ifPresent(rate -> loads.put(own.number(), Long.toString(Math.round(rate)))));
         Map<Integer, GroupSplit> splits = new HashMap<>();
         PlacementLayout.of(layout).splits().stream()
                 .filter(GroupSplit::isInProgress)

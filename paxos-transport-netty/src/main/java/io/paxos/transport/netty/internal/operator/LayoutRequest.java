@@ -46,14 +46,12 @@ public record LayoutRequest(
     public static LayoutRequest parseHost(List<String> arguments) {
         RequestWords words = new RequestWords(arguments);
         String name = words.next("a subcommand");
-        LayoutGoal goal =
-                switch (name.toUpperCase(Locale.ROOT)) {
-                    case "ADD" -> parseNewHost(words, true);
-                    case "DRAIN" -> new LayoutGoal.DrainHost(words.nextNode(), words.accept("FORCE"));
-                    case "REPLACE" -> parseReplace(words);
-                    default ->
-                        throw new IllegalArgumentException("'" + name + "' is none of LIST, ADD, DRAIN, REPLACE");
-                };
+        LayoutGoal goal = switch (name.toUpperCase(Locale.ROOT)) {
+            case "ADD" -> parseNewHost(words, true);
+            case "DRAIN" -> new LayoutGoal.DrainHost(words.nextNode(), words.accept("FORCE"));
+            case "REPLACE" -> parseReplace(words);
+            default -> throw new IllegalArgumentException("'" + name + "' is none of LIST, ADD, DRAIN, REPLACE");
+        };
         return withOptions(goal, words);
     }
 
@@ -61,23 +59,21 @@ public record LayoutRequest(
     public static LayoutRequest parseGroup(List<String> arguments) {
         RequestWords words = new RequestWords(arguments);
         String name = words.next("a subcommand");
-        LayoutGoal goal =
-                switch (name.toUpperCase(Locale.ROOT)) {
-                    case "MOVE" ->
-                        new LayoutGoal.MoveGroup(parseNumber(words), parseHosts(words.next("the list of hosts")));
-                    case "UNPIN" -> new LayoutGoal.UnpinGroup(parseNumber(words));
-                    case "SPLIT" -> parseSplit(words);
-                    case "RESTORE" ->
-                        new LayoutGoal.RestoreGroups(
-                                words.accept("ALL") ? OptionalInt.empty() : OptionalInt.of(parseNumber(words)),
-                                parsePath(words.next("the path")),
-                                words.accept("FORCE"));
-                    case "BACKUP" -> new LayoutGoal.BackUpGroups(parsePath(words.next("the path")));
-                    case "SNAPSHOT" -> new LayoutGoal.SnapshotGroup(parseNumber(words), words.accept("STALE"));
-                    default ->
-                        throw new IllegalArgumentException(
-                                "'" + name + "' is none of LIST, MOVE, UNPIN, SPLIT, RESTORE, BACKUP, SNAPSHOT");
-                };
+        LayoutGoal goal = switch (name.toUpperCase(Locale.ROOT)) {
+            case "MOVE" -> new LayoutGoal.MoveGroup(parseNumber(words), parseHosts(words.next("the list of hosts")));
+            case "UNPIN" -> new LayoutGoal.UnpinGroup(parseNumber(words));
+            case "SPLIT" -> parseSplit(words);
+            case "RESTORE" ->
+                new LayoutGoal.RestoreGroups(
+                        words.accept("ALL") ? OptionalInt.empty() : OptionalInt.of(parseNumber(words)),
+                        parsePath(words.next("the path")),
+                        words.accept("FORCE"));
+            case "BACKUP" -> new LayoutGoal.BackUpGroups(parsePath(words.next("the path")));
+            case "SNAPSHOT" -> new LayoutGoal.SnapshotGroup(parseNumber(words), words.accept("STALE"));
+            default ->
+                throw new IllegalArgumentException(
+                        "'" + name + "' is none of LIST, MOVE, UNPIN, SPLIT, RESTORE, BACKUP, SNAPSHOT");
+        };
         return withOptions(goal, words);
     }
 

@@ -197,7 +197,7 @@ public final class LayoutService {
             long pauseMillis,
             CompletableFuture<MemberReply> result) {
         Executor later = CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS);
-        var unused = CompletableFuture.supplyAsync(progress, later).whenComplete((reply, failure) -> {
+        var _ = CompletableFuture.supplyAsync(progress, later).whenComplete((reply, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (reply.isInProgress() && System.nanoTime() - deadlineNanos < 0) {

@@ -133,6 +133,6 @@ public final class MemberService {
         }
         return new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, STATUS_POLL_MILLIS, TimeUnit.MILLISECONDS)
-                .thenCompose(unused -> awaitStatus(condition, pollsLeft - 1));
+                .thenCompose(_ -> awaitStatus(condition, pollsLeft - 1));
     }
 }

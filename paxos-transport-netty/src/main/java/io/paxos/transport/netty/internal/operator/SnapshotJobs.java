@@ -45,9 +45,10 @@ final class SnapshotJobs {
     }
 
     private CompletableFuture<MemberReply> start(LayoutGoal.SnapshotGroup goal) {
-        return RunningServers.of(host).wakeGroup(goal.group()).thenCompose(replica -> replica.map(
-                        running -> start(running.node(), goal))
-                .orElseGet(() -> CompletableFuture.completedFuture(stale("its replica does not run"))));
+        return RunningServers.of(host)
+                .wakeGroup(goal.group())
+                .thenCompose(replica -> replica.map(running -> start(running.node(), goal))
+                        .orElseGet(() -> CompletableFuture.completedFuture(stale("its replica does not run"))));
     }
 
     private static CompletableFuture<MemberReply> start(PaxosNode node, LayoutGoal.SnapshotGroup goal) {

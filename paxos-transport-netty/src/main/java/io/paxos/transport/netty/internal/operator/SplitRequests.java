@@ -84,9 +84,10 @@ record SplitRequests(PaxosHost<?> host, Duration timeout) {
 
     private MemberReply progressTowards(int groups) {
         ClusterLayout layout = host.layout();
-        Optional<String> wait = layout.splitsInProgress().or(() -> PlacementLayout.of(layout).splits().stream()
-                .flatMap(split -> split.progress().stream())
-                .findFirst());
+        Optional<String> wait = layout.splitsInProgress()
+                .or(() -> PlacementLayout.of(layout).splits().stream()
+                        .flatMap(split -> split.progress().stream())
+                        .findFirst());
         List<GroupLayout> owners = ownersIn(layout);
         if (wait.isPresent()) {
             return MemberReply.pending(wait.get());

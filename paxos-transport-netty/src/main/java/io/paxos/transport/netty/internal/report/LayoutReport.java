@@ -10,6 +10,7 @@ import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.host.placement.FailedReplicas;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -171,7 +172,7 @@ public record LayoutReport(
                 problems.add(node + " is unreachable");
             }
         }
-        return problems;
+        return Collections.unmodifiableList(problems);
     }
 
     /** Returns the groups with problems. Those without a leader come first, and those with a failed replica next. */

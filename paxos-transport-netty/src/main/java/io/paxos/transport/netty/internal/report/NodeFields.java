@@ -173,8 +173,9 @@ public final class NodeFields {
         for (Metric figure : figures) {
             page.field(
                     figure.key().substring("paxos.".length()).replace('.', '_'),
-                    Optional.of(figure.value()).filter(Double::isFinite).map(value -> BigDecimal.valueOf(value)
-                            .setScale(4, RoundingMode.HALF_UP)));
+                    Optional.of(figure.value())
+                            .filter(Double::isFinite)
+                            .map(value -> BigDecimal.valueOf(value).setScale(4, RoundingMode.HALF_UP)));
         }
     }
 

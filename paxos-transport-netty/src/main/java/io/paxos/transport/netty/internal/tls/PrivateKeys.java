@@ -84,16 +84,15 @@ final class PrivateKeys {
     }
 
     private static PrivateKey create(String type, byte[] pkcs8) throws GeneralSecurityException {
-        String algorithm =
-                switch (type) {
-                    case RSA -> "RSA";
-                    case RSA_PSS -> "RSASSA-PSS";
-                    case EC -> "EC";
-                    case ED25519, ED448 -> "EdDSA";
-                    default ->
-                        throw new InvalidKeyException("its type " + (type.equals(DSA) ? "DSA " : "")
-                                + "cannot sign in TLS 1.3; use EC, RSA or EdDSA");
-                };
+        String algorithm = switch (type) {
+            case RSA -> "RSA";
+            case RSA_PSS -> "RSASSA-PSS";
+            case EC -> "EC";
+            case ED25519, ED448 -> "EdDSA";
+            default ->
+                throw new InvalidKeyException("its type " + (type.equals(DSA) ? "DSA " : "")
+                        + "cannot sign in TLS 1.3; use EC, RSA or EdDSA");
+        };
         PrivateKey key;
         try {
             key = KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));

@@ -102,38 +102,41 @@ public final class ClientFields {
     // ---- writing ----------------------------------------------------------------------------------------------------
 
     static void write(ClientMessage message, ByteBuffer out) {
-        if (message instanceof ClientMessage.Submit submit) {
-            out.putInt(submit.commands().size());
-            for (Command command : submit.commands()) {
-                Batch.encode(command, out);
+        switch (message) {
+            case ClientMessage.Submit submit -> {
+                out.putInt(submit.commands().size());
+                for (Command command : submit.commands()) {
+                    Batch.encode(command, out);
+                }
             }
-        } else if (message instanceof ClientMessage.Results results) {
-            write(results.session(), out);
-            out.putInt(results.results().size());
-            for (SessionResult result : results.results()) {
-                out.putLong(result.sequence()).put(result.status().code());
-                write(result.position(), out);
-                out.putInt(result.result().length).put(result.result());
+            case ClientMessage.Results results -> {
+                write(results.session(), out);
+                out.putInt(results.results().size());
+                for (SessionResult result : results.results()) {
+                    out.putLong(result.sequence()).put(result.status().code());
+                    write(result.position(), out);
+                    out.putInt(result.result().length).put(result.result());
+                }
             }
-        } else if (message instanceof ClientMessage.Reads reads) {
-            out.putInt(reads.reads().size());
-            for (ReadRequest read : reads.reads()) {
-                out.putLong(read.id());
-                ReadLevelCodec.write(read.level(), out);
-                out.putInt(read.timeoutMillis());
-                out.putInt(read.query().length).put(read.query());
+            case ClientMessage.Reads reads -> {
+                out.putInt(reads.reads().size());
+                for (ReadRequest read : reads.reads()) {
+                    out.putLong(read.id());
+                    ReadLevelCodec.write(read.level(), out);
+                    out.putInt(read.timeoutMillis());
+                    out.putInt(read.query().length).put(read.query());
+                }
             }
-        } else if (message instanceof ClientMessage.Answers answers) {
-            out.putInt(answers.answers().size());
-            for (ReadAnswer answer : answers.answers()) {
-                out.putLong(answer.id()).put((byte) answer.status().code());
-                out.putLong(answer.slot()).putLong(answer.ageMillis());
-                out.putInt(answer.bytes().length).put(answer.bytes());
+            case ClientMessage.Answers answers -> {
+                out.putInt(answers.answers().size());
+                for (ReadAnswer answer : answers.answers()) {
+                    out.putLong(answer.id()).put((byte) answer.status().code());
+                    out.putLong(answer.slot()).putLong(answer.ageMillis());
+                    out.putInt(answer.bytes().length).put(answer.bytes());
+                }
             }
-        } else if (message instanceof ClientMessage.Page page) {
-            LogFields.write(page, out);
-        } else {
-            out.put(ControlFields.encode(message));
+            case ClientMessage.Page page -> LogFields.write(page, out);
+            default -> out.put(ControlFields.encode(message));
         }
     }
 
@@ -247,7 +250,7 @@ public final class ClientFields {
         }
         byte[] bytes = readBytes(in);
         if (status == SessionResult.Status.KEY_MOVED) {
-            var unused = GroupRange.decode(bytes);
+            var _ = GroupRange.decode(bytes);
         }
         return new SessionResult(sequence, status, position, bytes);
     }

@@ -22,102 +22,99 @@ final class ControlFields {
     }
 
     private void putConnectionMessage(ClientMessage message) {
-        if (message instanceof ClientMessage.Hello hello) {
-            out.putShort(hello.versionMin()).putShort(hello.versionMax()).putInt(hello.frameBytesMax());
-            putText(hello.cluster());
-            putText(hello.name());
-        } else if (message instanceof ClientMessage.Welcome welcome) {
-            out.putShort(welcome.version());
-            putText(welcome.cluster());
-            out.putNode(welcome.node());
-            out.putInt(welcome.frameBytesMax()).putInt(welcome.commandsMax()).putInt(welcome.bytesMax());
-            out.putInt(welcome.readsMax()).putInt(welcome.commandBytesMax());
-            out.putLong(welcome.agreedTimeMillis());
-            putHint(welcome.leader());
-        } else if (message instanceof ClientMessage.Refusal refusal) {
-            out.putByte(refusal.reason().code());
-            putText(refusal.text());
-        } else if (message instanceof ClientMessage.Login login) {
-            putText(login.user());
-            out.putBytes(login.password());
-        } else if (message instanceof LoggedIn loggedIn) {
-            out.putByte(ClientFields.RIGHTS.indexOf(loggedIn.right()) + 1);
-        } else if (message instanceof ClientMessage.Leader leader) {
-            putHint(leader.leader());
-        } else if (message instanceof ClientMessage.Founded founded) {
-            out.putFounding(founded.founding());
-        } else if (message instanceof ClientMessage.Ping ping) {
-            out.putLong(ping.nonce());
-        } else if (message instanceof ClientMessage.Pong pong) {
-            out.putLong(pong.nonce()).putLong(pong.agreedTimeMillis());
-        } else if (message instanceof ClientMessage.Time time) {
-            out.putLong(time.micros());
-        } else {
-            putSessionMessage(message);
+        switch (message) {
+            case ClientMessage.Hello hello -> {
+                out.putShort(hello.versionMin()).putShort(hello.versionMax()).putInt(hello.frameBytesMax());
+                putText(hello.cluster());
+                putText(hello.name());
+            }
+            case ClientMessage.Welcome welcome -> {
+                out.putShort(welcome.version());
+                putText(welcome.cluster());
+                out.putNode(welcome.node());
+                out.putInt(welcome.frameBytesMax())
+                        .putInt(welcome.commandsMax())
+                        .putInt(welcome.bytesMax());
+                out.putInt(welcome.readsMax()).putInt(welcome.commandBytesMax());
+                out.putLong(welcome.agreedTimeMillis());
+                putHint(welcome.leader());
+            }
+            case ClientMessage.Refusal refusal -> {
+                out.putByte(refusal.reason().code());
+                putText(refusal.text());
+            }
+            case ClientMessage.Login login -> {
+                putText(login.user());
+                out.putBytes(login.password());
+            }
+            case LoggedIn loggedIn -> out.putByte(ClientFields.RIGHTS.indexOf(loggedIn.right()) + 1);
+            case ClientMessage.Leader leader -> putHint(leader.leader());
+            case ClientMessage.Founded founded -> out.putFounding(founded.founding());
+            case ClientMessage.Ping ping -> out.putLong(ping.nonce());
+            case ClientMessage.Pong pong -> out.putLong(pong.nonce()).putLong(pong.agreedTimeMillis());
+            case ClientMessage.Time time -> out.putLong(time.micros());
+            default -> putSessionMessage(message);
         }
     }
 
     private void putSessionMessage(ClientMessage message) {
-        if (message instanceof ClientMessage.Attach attach) {
-            out.putSession(attach.session()).putLong(attach.boot());
-        } else if (message instanceof ClientMessage.Attached attached) {
-            out.putSession(attached.session()).putLong(attached.due()).putLong(attached.agreedTimeMillis());
-        } else if (message instanceof ClientMessage.Detach detach) {
-            out.putSession(detach.session());
-        } else if (message instanceof ClientMessage.Gap gap) {
-            out.putSession(gap.session()).putLong(gap.due());
-        } else if (message instanceof ClientMessage.Refused refused) {
-            out.putSession(refused.session()).putLong(refused.first()).putByte(ClientFields.codeOf(refused.why()));
-        } else if (message instanceof ClientMessage.Ended ended) {
-            out.putSession(ended.session());
-            putText(ended.text());
-        } else if (message instanceof ClientMessage.Rejected rejected) {
-            out.putSession(rejected.session()).putLong(rejected.sequence()).putBoolean(rejected.neverForwarded());
-            putText(rejected.text());
-        } else {
-            putReaderMessage(message);
+        switch (message) {
+            case ClientMessage.Attach attach -> out.putSession(attach.session()).putLong(attach.boot());
+            case ClientMessage.Attached attached ->
+                out.putSession(attached.session()).putLong(attached.due()).putLong(attached.agreedTimeMillis());
+            case ClientMessage.Detach detach -> out.putSession(detach.session());
+            case ClientMessage.Gap gap -> out.putSession(gap.session()).putLong(gap.due());
+            case ClientMessage.Refused refused ->
+                out.putSession(refused.session()).putLong(refused.first()).putByte(ClientFields.codeOf(refused.why()));
+            case ClientMessage.Ended ended -> {
+                out.putSession(ended.session());
+                putText(ended.text());
+            }
+            case ClientMessage.Rejected rejected -> {
+                out.putSession(rejected.session()).putLong(rejected.sequence()).putBoolean(rejected.neverForwarded());
+                putText(rejected.text());
+            }
+            default -> putReaderMessage(message);
         }
     }
 
     private void putReaderMessage(ClientMessage message) {
-        if (message instanceof ClientMessage.Subscribe subscribe) {
-            out.putLong(subscribe.id()).putBytes(subscribe.query());
-        } else if (message instanceof ClientMessage.Unsubscribe unsubscribe) {
-            out.putLong(unsubscribe.id());
-        } else if (message instanceof ClientMessage.Fetch fetch) {
-            out.putLong(fetch.id()).putPosition(fetch.from()).putInt(fetch.waitMillis());
-        } else if (message instanceof ClientMessage.Locate locate) {
-            out.putLong(locate.id()).putBoolean(locate.isEnd());
-        } else if (message instanceof ClientMessage.Hold hold) {
-            Position from = hold.from();
-            out.putLong(hold.id());
-            putText(hold.name().text());
-            out.putLong(from == null ? 0 : from.slot()).putInt(from == null ? 0 : from.index());
-            out.putFounding(hold.log());
-        } else {
-            putGroupMessage(message);
+        switch (message) {
+            case ClientMessage.Subscribe subscribe ->
+                out.putLong(subscribe.id()).putBytes(subscribe.query());
+            case ClientMessage.Unsubscribe unsubscribe -> out.putLong(unsubscribe.id());
+            case ClientMessage.Fetch fetch ->
+                out.putLong(fetch.id()).putPosition(fetch.from()).putInt(fetch.waitMillis());
+            case ClientMessage.Locate locate -> out.putLong(locate.id()).putBoolean(locate.isEnd());
+            case ClientMessage.Hold hold -> {
+                Position from = hold.from();
+                out.putLong(hold.id());
+                putText(hold.name().text());
+                out.putLong(from == null ? 0 : from.slot()).putInt(from == null ? 0 : from.index());
+                out.putFounding(hold.log());
+            }
+            default -> putGroupMessage(message);
         }
     }
 
     private void putGroupMessage(ClientMessage message) {
-        if (message instanceof ClientMessage.Group group) {
-            out.putInt(group.number());
-        } else if (message instanceof ClientMessage.RoutesWanted wanted) {
-            out.putLong(wanted.knownRevision()).putLong(wanted.confirmation());
-        } else if (message instanceof ClientMessage.Routes routes) {
-            out.putLong(routes.revision()).putLong(routes.confirmation());
-            out.putList(routes.hosts(), this::putHost).putList(routes.groups(), this::putGroup);
-        } else if (message instanceof ClientMessage.Await await) {
-            out.putLong(await.id()).putPosition(await.transaction()).putInt(await.timeoutMillis());
-        } else if (message instanceof ClientMessage.Join join) {
-            out.putFounding(join.founding());
-        } else if (message instanceof ClientMessage.Joined joined) {
-            out.putFounding(joined.founding()).putInt(joined.readsMax()).putInt(joined.commandBytesMax());
-            out.putNode(joined.leader());
-        } else if (message instanceof ClientMessage.NotHosted notHosted) {
-            out.putFounding(notHosted.founding());
-        } else {
-            throw new IllegalStateException("there is no encoding for " + message);
+        switch (message) {
+            case ClientMessage.Group group -> out.putInt(group.number());
+            case ClientMessage.RoutesWanted wanted ->
+                out.putLong(wanted.knownRevision()).putLong(wanted.confirmation());
+            case ClientMessage.Routes routes -> {
+                out.putLong(routes.revision()).putLong(routes.confirmation());
+                out.putList(routes.hosts(), this::putHost).putList(routes.groups(), this::putGroup);
+            }
+            case ClientMessage.Await await ->
+                out.putLong(await.id()).putPosition(await.transaction()).putInt(await.timeoutMillis());
+            case ClientMessage.Join join -> out.putFounding(join.founding());
+            case ClientMessage.Joined joined -> {
+                out.putFounding(joined.founding()).putInt(joined.readsMax()).putInt(joined.commandBytesMax());
+                out.putNode(joined.leader());
+            }
+            case ClientMessage.NotHosted notHosted -> out.putFounding(notHosted.founding());
+            default -> throw new IllegalStateException("there is no encoding for " + message);
         }
     }
 

@@ -121,6 +121,6 @@ public final class OutgoingFrames {
         }
         bytesWritten += bytes;
         ChannelFuture writeFuture = channel.write(buffer);
-        ChannelFuture unused = writeFuture.addListener(done -> bytesSent += bytes);
+        ChannelFuture _ = writeFuture.addListener(done -> bytesSent += bytes);
     }
 }

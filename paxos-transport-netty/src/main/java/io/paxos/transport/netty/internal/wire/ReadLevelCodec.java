@@ -30,13 +30,12 @@ final class ReadLevelCodec {
                     .putLong(level.timeMicros());
             return;
         }
-        byte code =
-                switch (level.kind()) {
-                    case LINEARIZABLE -> level.ageMillisMax() > 0 ? NOT_OLDER_THAN : LINEARIZABLE;
-                    case LEASED -> LEASED;
-                    case AT_LEAST -> AT_LEAST;
-                    case LOCAL -> LOCAL;
-                };
+        byte code = switch (level.kind()) {
+            case LINEARIZABLE -> level.ageMillisMax() > 0 ? NOT_OLDER_THAN : LINEARIZABLE;
+            case LEASED -> LEASED;
+            case AT_LEAST -> AT_LEAST;
+            case LOCAL -> LOCAL;
+        };
         out.put(code).putLong(code == NOT_OLDER_THAN ? level.ageMillisMax() : level.slot());
     }
 

@@ -111,10 +111,12 @@ class ChangingClusterTest {
 
         fresh.close();
         serve(cluster.node(1), otherPort);
-        until("the old member is refused", () -> client.execute(new byte[1], Duration.ofMillis(20))
-                .join()
-                .toString()
-                .contains("it belongs to cluster fake"));
+        until(
+                "the old member is refused",
+                () -> client.execute(new byte[1], Duration.ofMillis(20))
+                        .join()
+                        .toString()
+                        .contains("it belongs to cluster fake"));
     }
 
     @Test
@@ -124,10 +126,12 @@ class ChangingClusterTest {
         execute("a").get();
         serve(restored.node(1), otherPort);
         cluster.node(1).silentAboutReads = true;
-        until("the rival is refused", () -> client.query(ReadLevel.LOCAL, new byte[0], Duration.ofMillis(20))
-                .handle((result, failure) -> String.valueOf(failure))
-                .join()
-                .contains("it belongs to another cluster named fake"));
+        until(
+                "the rival is refused",
+                () -> client.query(ReadLevel.LOCAL, new byte[0], Duration.ofMillis(20))
+                        .handle((result, failure) -> String.valueOf(failure))
+                        .join()
+                        .contains("it belongs to another cluster named fake"));
         execute("b").get();
         first.close();
         assertFalse(client.execute(new byte[1], Duration.ofMillis(100)).get() instanceof Outcome.Done);

@@ -10,7 +10,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -72,7 +71,7 @@ class EventLoopsTest {
         SingleThreadEventExecutor loop = (SingleThreadEventExecutor) server.eventLoop();
         CountDownLatch closed = new CountDownLatch(1);
         loop.execute(() -> {
-            Future<?> unused = server.close();
+            var _ = server.close();
             int tasks = loop.pendingTasks();
             closed.countDown();
             while (loop.pendingTasks() == tasks) {

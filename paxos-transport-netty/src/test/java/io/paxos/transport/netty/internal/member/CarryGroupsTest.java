@@ -85,8 +85,11 @@ class CarryGroupsTest {
     void hostAndNodeWithOneLogRefuseEachOther() throws IOException {
         NettyTransport host = start(1, true);
         NettyTransport node = start(2, false);
-        until("both refuse", () -> Stream.of("n1: ", "n2: ").allMatch(name -> lines(log).stream()
-                .anyMatch(line -> line.startsWith(name) && line.contains("groups"))));
+        until(
+                "both refuse",
+                () -> Stream.of("n1: ", "n2: ")
+                        .allMatch(name -> lines(log).stream()
+                                .anyMatch(line -> line.startsWith(name) && line.contains("groups"))));
         assertFalse(host.isReachable(N2));
         assertFalse(node.isReachable(N1));
         assertEquals(ControlFrame.Reason.OTHER_GROUP, reasonOfRefusal(1, greeting(2, 1)));

@@ -171,7 +171,7 @@ public final class Fixtures {
                 throw new AssertionError("not within " + DEADLINE + ": " + what);
             }
             try {
-                boolean unused = never.await(2, TimeUnit.MILLISECONDS);
+                var _ = never.await(2, TimeUnit.MILLISECONDS);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
                 throw new AssertionError("interrupted", interrupted);

@@ -66,7 +66,7 @@ public class FoundingCheckTest {
     @Test
     void theHealthForgetsANodeThatNoLongerConnects() {
         directory.affiliate(PRODUCTION);
-        var unused = answerTo(2, STAGING);
+        var _ = answerTo(2, STAGING);
         assertEquals(
                 List.of("n2 at 10.0.0.2 belongs to another cluster of this name, with the founding "
                         + STAGING.founding() + ". It is refused; correct its list of peers"),

@@ -98,7 +98,7 @@ class FramePriorityTest {
                 "a new message needs an entry in this table");
         Map<FramePriority, Set<Class<?>>> actual = new EnumMap<>(FramePriority.class);
         for (Message message : SampleMessages.all()) {
-            actual.computeIfAbsent(FramePriority.of(message, 100), unused -> new HashSet<>())
+            actual.computeIfAbsent(FramePriority.of(message, 100), _ -> new HashSet<>())
                     .add(message.getClass());
         }
         assertEquals(expected, actual);

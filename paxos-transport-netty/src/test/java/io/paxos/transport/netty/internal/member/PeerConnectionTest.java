@@ -221,7 +221,7 @@ class PeerConnectionTest {
     }
 
     private static FakePeer peer(Supplier<Integer> versionMax) throws IOException {
-        return new FakePeer(unused -> Fixtures.welcomeOf(2, 1, versionMax.get(), FRAME_BYTES_MAX)).listening();
+        return new FakePeer(_ -> Fixtures.welcomeOf(2, 1, versionMax.get(), FRAME_BYTES_MAX)).listening();
     }
 
     private static NettyTransportBuilder builder(FakePeer peer) {

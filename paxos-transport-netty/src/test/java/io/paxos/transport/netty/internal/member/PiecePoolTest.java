@@ -60,7 +60,7 @@ class PiecePoolTest {
 
     @BeforeEach
     void connect() {
-        var unused = pool.lendPieces();
+        var _ = pool.lendPieces();
         wire.feed(hello(greeting(2, 3)));
         link.onConnected(socket, greeting(2, 3), 0);
     }

@@ -43,6 +43,7 @@ final class ClockShiftAgent {
         });
     }
 
+    @SuppressWarnings("ReferenceEquality") // A class loader is its identity.
     private static boolean isShifted(@Nullable ClassLoader loader, String name) {
         if (loader == null) {
             return name.startsWith("java/time/") || name.equals("java/util/Date") || name.contains("Calendar");

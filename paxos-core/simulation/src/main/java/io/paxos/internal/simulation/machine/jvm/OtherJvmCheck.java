@@ -76,9 +76,10 @@ public final class OtherJvmCheck {
         TreeMap<Long, List<MachineRecipe>> bySimilarity = new TreeMap<>();
         for (MachineRecipe recipe : MachineRecipe.candidates(subject.machines(), machineClass)) {
 
-            similarityOf(recipe).ifPresent(similarity -> bySimilarity
-                    .computeIfAbsent(similarity, unused -> new ArrayList<>())
-                    .add(recipe));
+            similarityOf(recipe)
+                    .ifPresent(similarity -> bySimilarity
+                            .computeIfAbsent(similarity, _ -> new ArrayList<>())
+                            .add(recipe));
         }
         if (!bySimilarity.isEmpty()) {
             return bySimilarity.lastEntry().getValue();

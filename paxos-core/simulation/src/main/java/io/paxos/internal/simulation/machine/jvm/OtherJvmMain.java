@@ -71,7 +71,7 @@ final class OtherJvmMain {
         Path directory = Path.of(arguments[0]);
         // A state machine in an endless loop must not outlive a test run that was killed.
         ProcessHandle.current().parent().ifPresent(parent -> {
-            var unused = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+            var _ = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
         });
         try {
             skipIdentityHashes(1_009 * Integer.parseInt(arguments[1]));

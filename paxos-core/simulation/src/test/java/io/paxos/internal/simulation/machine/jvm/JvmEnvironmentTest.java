@@ -37,7 +37,7 @@ class JvmEnvironmentTest {
     private static final String FINDING = "not deterministic between JVMs";
     private static final long DAY_MILLIS = 86_400_000;
 
-    private enum Mistake {
+    enum Mistake {
         UPPER_CASE,
         LOWER_CASE,
         DECIMAL_SEPARATOR,
@@ -66,27 +66,24 @@ class JvmEnvironmentTest {
         @Override
         public byte[] apply(Entry entry) {
             String command = new String(entry.command(), UTF_8);
-            Object result =
-                    switch (mistake) {
-                        case UPPER_CASE -> command.toUpperCase();
-                        case LOWER_CASE -> command.toLowerCase();
-                        case DECIMAL_SEPARATOR -> String.format("%.2f", 0.5);
-                        case DIGITS -> String.format("%d", 5);
-                        case CHARSET -> new String(entry.command()).length();
-                        case LINE_SEPARATOR -> String.format("ok%n");
-                        case TIME_ZONE ->
-                            Instant.EPOCH.atZone(ZoneId.systemDefault()).getMinute();
-                        case PROCESSORS -> Runtime.getRuntime().availableProcessors();
-                        case LOCAL_DATE -> LocalDate.now();
-                        case YEAR_IN_UTC -> Year.now(ZoneOffset.UTC);
-                        case DAYS_SINCE_EPOCH -> System.currentTimeMillis() / DAY_MILLIS;
-                        case OLD_DATE -> new Date().getTime() / DAY_MILLIS;
-                        case OLD_CALENDAR ->
-                            Calendar.getInstance(TimeZone.getTimeZone("UTC"), Locale.US)
-                                    .get(Calendar.YEAR);
-                        case EXPIRY_BY_LOCAL_CLOCK -> System.nanoTime() - createdNanos > 1_000_000 * DAY_MILLIS;
-                        case EXCEPTION -> Double.parseDouble(String.format("%.2f", 0.5));
-                    };
+            Object result = switch (mistake) {
+                case UPPER_CASE -> command.toUpperCase();
+                case LOWER_CASE -> command.toLowerCase();
+                case DECIMAL_SEPARATOR -> String.format("%.2f", 0.5);
+                case DIGITS -> String.format("%d", 5);
+                case CHARSET -> new String(entry.command()).length();
+                case LINE_SEPARATOR -> String.format("ok%n");
+                case TIME_ZONE -> Instant.EPOCH.atZone(ZoneId.systemDefault()).getMinute();
+                case PROCESSORS -> Runtime.getRuntime().availableProcessors();
+                case LOCAL_DATE -> LocalDate.now();
+                case YEAR_IN_UTC -> Year.now(ZoneOffset.UTC);
+                case DAYS_SINCE_EPOCH -> System.currentTimeMillis() / DAY_MILLIS;
+                case OLD_DATE -> new Date().getTime() / DAY_MILLIS;
+                case OLD_CALENDAR ->
+                    Calendar.getInstance(TimeZone.getTimeZone("UTC"), Locale.US).get(Calendar.YEAR);
+                case EXPIRY_BY_LOCAL_CLOCK -> System.nanoTime() - createdNanos > 1_000_000 * DAY_MILLIS;
+                case EXCEPTION -> Double.parseDouble(String.format("%.2f", 0.5));
+            };
             return result.toString().getBytes(UTF_8);
         }
     }

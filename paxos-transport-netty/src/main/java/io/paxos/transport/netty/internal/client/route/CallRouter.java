@@ -297,7 +297,7 @@ public final class CallRouter {
         if (denials.ofLogin() != null) {
             denyParked(denials.ofLogin());
         }
-        var unused = keyRouter.run(nowMillis);
+        var _ = keyRouter.run(nowMillis);
         if (isClosing
                 && keyRouter.isIdle()
                 && parked.stream().noneMatch(next -> next.call.request() instanceof Call.Submission)) {

@@ -111,7 +111,7 @@ public final class ClientTransactions implements TransactionBuilder.Runner {
                 execute(step);
             }
         };
-        var unused = loop.schedule(timer, delayMillis, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(timer, delayMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Until the client's end, only the event loop may call this. */

@@ -80,7 +80,7 @@ record RemoteTransactionPort(
             onLoaded.accept(new KnownRoutes(known));
         } else {
             CompletableFuture<RouteTable> loaded = new CompletableFuture<>();
-            var unused = loaded.whenComplete((table, failure) -> steps.execute(() -> {
+            var _ = loaded.whenComplete((table, failure) -> steps.execute(() -> {
                 if (failure == null) {
                     loadRoutes(false, deadlineMillis, onLoaded, onFailed);
                 } else {
@@ -170,7 +170,7 @@ record RemoteTransactionPort(
             return;
         }
         CompletableFuture<ReadResult<byte[]>> answer = new CompletableFuture<>();
-        var unused = answer.whenComplete((result, failure) -> steps.execute(
+        var _ = answer.whenComplete((result, failure) -> steps.execute(
                 () -> completion.accept(failure == null ? TransactionReply.decode(result.value()) : null)));
         offerRead(new CallTarget.NumberedGroup(coordinator), PendingRead.ofOutcome(id, deadlineMillis, answer));
     }
