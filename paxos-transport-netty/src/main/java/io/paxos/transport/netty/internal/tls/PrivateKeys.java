@@ -20,10 +20,10 @@ import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.PSSParameterSpec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /** Decodes private keys, and finds the certificates that belong to a key. */
 final class PrivateKeys {
@@ -36,7 +36,7 @@ final class PrivateKeys {
     private static final String DSA = "2a8648ce380401";
 
     /** P-256, P-384 and P-521. The JDK reads keys on other curves, but cannot sign with them. */
-    private static final Set<String> CURVES = Set.of("1.2.840.10045.3.1.7", "1.3.132.0.34", "1.3.132.0.35");
+    private static final List<String> CURVES = List.of("secp256r1", "secp384r1", "secp521r1");
 
     private static final int DSA_FIELDS = 6;
     private static final byte[] CHALLENGE = "a test of the key pair".getBytes(StandardCharsets.US_ASCII);
@@ -108,10 +108,14 @@ final class PrivateKeys {
     private static void requireSupportedCurve(ECKey key) throws GeneralSecurityException {
         AlgorithmParameters curve = AlgorithmParameters.getInstance("EC", "SunEC");
         curve.init(key.getParams());
-        if (!CURVES.contains(curve.getParameterSpec(ECGenParameterSpec.class).getName())) {
-            throw new InvalidKeyException(
-                    "Java's TLS does not support its curve " + curve + "; use P-256, P-384 or P-521");
+        for (String name : CURVES) {
+            AlgorithmParameters supported = AlgorithmParameters.getInstance("EC", "SunEC");
+            supported.init(new ECGenParameterSpec(name));
+            if (Arrays.equals(supported.getEncoded(), curve.getEncoded())) {
+                return;
+            }
         }
+        throw new InvalidKeyException("Java's TLS does not support its curve " + curve + "; use P-256, P-384 or P-521");
     }
 
     /** Returns the certificates whose public key verifies a signature of the key. */
