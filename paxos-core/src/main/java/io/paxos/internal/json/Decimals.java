@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * Reads a number only into a type that holds it exactly. A {@code double} holds a number if it would be written as that
  * number again. So it holds 0.1, but not 0.10000000000000001.
  *
- * <p>Jackson converts the floating-point numbers, because the text of {@link Double#toString} has changed in JDK 19.
+ * <p>Jackson parses the floating-point numbers, because it is faster. The JDK writes them, because it specifies each
+ * digit, and the texts of Jackson differ between its versions.
  */
 abstract class Decimals {
     /** Keeps a short text such as 1e999999999 from filling the heap. */
@@ -38,10 +39,6 @@ abstract class Decimals {
 
     abstract float parseFloat(String text);
 
-    abstract String shortestText(double value);
-
-    abstract String shortestText(float value);
-
     static BigDecimal toDecimal(String text) {
         BigDecimal value = new BigDecimal(text);
         checkArgument(value.signum() != 0 || !text.startsWith("-"), "a negative zero");
@@ -62,7 +59,7 @@ abstract class Decimals {
 
     final float toFloat(String text) {
         float value = parseFloat(text);
-        checkArgument(isSameNumber(text, value, shortestText(value), OLD_FLOAT_DIGITS_MAX), "too many digits");
+        checkArgument(isSameNumber(text, value, Float.toString(value), OLD_FLOAT_DIGITS_MAX), "too many digits");
         return value;
     }
 
@@ -88,7 +85,7 @@ abstract class Decimals {
                 text.length() <= CERTAIN_DIGITS && Math.abs(value) >= Double.MIN_NORMAL && Double.isFinite(value);
         return isShort
                 || isClearlyShortest(text, value)
-                || isSameNumber(text, value, shortestText(value), OLD_DOUBLE_DIGITS_MAX);
+                || isSameNumber(text, value, Double.toString(value), OLD_DOUBLE_DIGITS_MAX);
     }
 
     /**
@@ -126,7 +123,7 @@ abstract class Decimals {
         if (stored.compareTo(new BigDecimal(shortest)) == 0) {
             return true;
         }
-        // JDK 17 writes some large and small numbers with more digits than needed.
+        // Rows that 0.6.0 has written on JDK 17 hold some large and small numbers with more digits than needed.
         if (stored.precision() > oldDigitsMax || !SCIENTIFIC.matcher(text).matches()) {
             return false;
         }

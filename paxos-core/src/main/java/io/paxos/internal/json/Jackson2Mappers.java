@@ -8,7 +8,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.io.NumberInput;
-import com.fasterxml.jackson.core.io.NumberOutput;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.MapperFeature;
@@ -46,7 +45,7 @@ final class Jackson2Mappers extends Jackson {
                         .streamReadConstraints(readLimits())
                         .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
                         .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                        .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+                        .disable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                         .build()))
                 .annotationIntrospector(new Jackson2Introspector(SCALARS))
                 .addModules(ObjectMapper.findModules().stream()
@@ -201,16 +200,6 @@ final class Jackson2Mappers extends Jackson {
         @Override
         float parseFloat(String text) {
             return NumberInput.parseFloat(text, true);
-        }
-
-        @Override
-        String shortestText(double value) {
-            return NumberOutput.toString(value, true);
-        }
-
-        @Override
-        String shortestText(float value) {
-            return NumberOutput.toString(value, true);
         }
     }
 }

@@ -16,7 +16,6 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.io.NumberInput;
-import tools.jackson.core.io.NumberOutput;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
@@ -49,7 +48,7 @@ final class Jackson3Mappers extends Jackson {
                         .streamWriteConstraints(StreamWriteConstraints.builder()
                                 .maxNestingDepth(JsonOutline.DEPTH_MAX)
                                 .build())
-                        .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+                        .disable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                         .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
                         .build()))
                 .annotationIntrospector(new Jackson3Introspector(SCALARS))
@@ -196,16 +195,6 @@ final class Jackson3Mappers extends Jackson {
         @Override
         float parseFloat(String text) {
             return NumberInput.parseFloat(text, true);
-        }
-
-        @Override
-        String shortestText(double value) {
-            return NumberOutput.toString(value, true);
-        }
-
-        @Override
-        String shortestText(float value) {
-            return NumberOutput.toString(value, true);
         }
     }
 }

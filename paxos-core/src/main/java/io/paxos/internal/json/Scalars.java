@@ -98,8 +98,8 @@ final class Scalars {
                 whole(OptionalLong.class, OptionalLong::of),
                 unquoted(BigInteger.class, Token.NUMBER, Object::toString, Decimals::toInteger, BigInteger::valueOf),
                 unquoted(BigDecimal.class, Token.NUMBER, Object::toString, Decimals::toDecimal, BigDecimal::valueOf),
-                floating(Float.class, decimals::shortestText, decimals::toFloat, Float::valueOf),
-                floating(Double.class, decimals::shortestText, decimals::toDouble, Double::valueOf),
+                floating(Float.class, Object::toString, decimals::toFloat, Float::valueOf),
+                floating(Double.class, Object::toString, decimals::toDouble, Double::valueOf),
                 floating(Number.class, Object::toString, decimals::toNumber, Double::valueOf),
                 floating(
                         OptionalDouble.class,

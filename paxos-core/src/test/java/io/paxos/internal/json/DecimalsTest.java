@@ -9,7 +9,6 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import tools.jackson.core.io.NumberOutput;
 
 final class DecimalsTest {
     @Test
@@ -27,7 +26,7 @@ final class DecimalsTest {
                 double value = Double.parseDouble(text);
                 if (Decimals.isClearlyShortest(text, value)) {
                     recognized++;
-                    assertEquals(0, number.compareTo(new BigDecimal(NumberOutput.toString(value, true))), text);
+                    assertEquals(0, number.compareTo(new BigDecimal(Double.toString(value))), text);
                 }
             }
         }
