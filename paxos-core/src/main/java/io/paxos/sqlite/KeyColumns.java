@@ -55,7 +55,7 @@ final class KeyColumns {
                 StoredTable.allIn(connection).stream().map(StoredTable::name).toList();
         for (String table : tables) {
             if (!isKeptWhole(table) && columnOf(table, connection) == null) {
-                throw new SQLException(describeMissingColumn(table));
+                throw SqlErrors.ofSchema(describeMissingColumn(table));
             }
         }
         for (String table : tables) {
@@ -84,7 +84,7 @@ final class KeyColumns {
         for (int i = 0; i < foreignKey.size(); i++) {
             SqliteRow part = foreignKey.get(i);
             if (part.value(4) == null && i >= primaryKey.size()) {
-                throw new SQLException(
+                throw SqlErrors.ofSchema(
                         "a foreign key of the table " + table + " does not match the primary key of " + parent);
             }
             String target = part.value(4) == null ? primaryKey.get(i).text("name") : part.text("to");
@@ -96,7 +96,7 @@ final class KeyColumns {
                 + String.join(" AND ", conditions) + " WHERE " + parentSlot + " IS NOT NULL AND " + parentSlot
                 + " IS NOT " + (ownKey.isEmpty() ? "NULL" : hashSlotOf("child." + quote(ownKey))) + " LIMIT 1";
         if (connection.run(query) != null) {
-            throw new SQLException("a row of the table " + table + " refers to a row of " + parent
+            throw SqlErrors.ofSchema("a row of the table " + table + " refers to a row of " + parent
                     + " in another hash slot, so a split could separate them");
         }
     }

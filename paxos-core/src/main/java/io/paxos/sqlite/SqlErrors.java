@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.sqlite;
 
+import io.paxos.internal.base.UserFailures;
 import io.paxos.internal.storage.StorageFailureException;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -38,6 +39,11 @@ final class SqlErrors {
     }
 
     private SqlErrors() {}
+
+    /** Returns an error whose text names only parts of the schema, so that any caller may read it. */
+    static SQLException ofSchema(String text) {
+        return UserFailures.withAdvice(new SQLException(text), text);
+    }
 
     /** Runs the action, and reports an error of SQLite as a failure of the store. */
     static void asIo(FileAction action) throws IOException {

@@ -2,6 +2,7 @@
 package io.paxos.sqlite;
 
 import io.paxos.internal.base.ThrowingSupplier;
+import io.paxos.internal.base.UserFailures;
 import io.paxos.internal.storage.PortableFiles;
 import io.paxos.internal.storage.StorageFailureException;
 import io.paxos.internal.store.UnusableMark;
@@ -330,7 +331,8 @@ final class SqliteDatabase {
             copy.begin();
             List<String> obstacles = RowDivision.run(copy, keys, HashSlotRange.EMPTY);
             if (!obstacles.isEmpty()) {
-                throw new SQLException(obstacles.get(0));
+                String obstacle = obstacles.getFirst(); // A message of SQLite can follow a colon, and quote a row.
+                throw UserFailures.withAdvice(new SQLException(obstacle), obstacle.split(": ", 2)[0]);
             }
         }
     }

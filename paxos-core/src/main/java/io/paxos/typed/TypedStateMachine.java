@@ -6,6 +6,7 @@ import io.paxos.internal.base.Causes;
 import io.paxos.internal.base.CheckInputs;
 import io.paxos.internal.base.EmittedEvents;
 import io.paxos.internal.base.LossyValueException;
+import io.paxos.internal.base.UserFailures;
 import io.paxos.internal.base.jvm.RunningCheck;
 import io.paxos.model.Entry;
 import java.nio.charset.StandardCharsets;
@@ -94,10 +95,9 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine {
      * machine had a {@link StateMachine#validate}.
      */
     protected R skipUndecodable(Entry entry, IllegalArgumentException cause) {
-        throw new IllegalStateException(
-                "release " + release() + " of the state machine cannot decode a command that another release has"
-                        + " accepted; start this node with a release that knows the command: " + cause.getMessage(),
-                cause);
+        String advice = "release " + release() + " of the state machine cannot decode a command that another release"
+                + " has accepted; start this node with a release that knows the command";
+        throw UserFailures.withAdvice(new IllegalStateException(advice + ": " + cause.getMessage(), cause), advice);
     }
 
     /**

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.base;
 
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +37,34 @@ public final class UserFailures {
         }
     }
 
+    /** Travels as a suppressed exception. */
+    private static final class Advice extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        Advice(String text) {
+            super(text, null, false, false);
+        }
+    }
+
     private UserFailures() {}
+
+    /** For an exception that the library throws inside the application's code. Anyone may read the advice. */
+    public static <E extends Throwable> E withAdvice(E thrown, String advice) {
+        thrown.addSuppressed(new Advice(advice));
+        return thrown;
+    }
+
+    /** Returns the class of the exception, and the {@linkplain #withAdvice advice} of the library for any cause. */
+    public static String classAndAdviceOf(Throwable thrown) {
+        return thrown.getClass().getName()
+                + Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                        .limit(CAUSES_MAX)
+                        .flatMap(cause -> Stream.of(cause.getSuppressed()))
+                        .filter(Advice.class::isInstance)
+                        .map(advice -> ": " + advice.getMessage())
+                        .findFirst()
+                        .orElse("");
+    }
 
     /**
      * Calls the application's code, and marks what it throws.
@@ -72,7 +101,7 @@ public final class UserFailures {
     }
 
     private static String describe(String actor, Throwable thrown) {
-        return actor + " threw " + thrown.getClass().getName();
+        return actor + " threw " + classAndAdviceOf(thrown);
     }
 
     /**

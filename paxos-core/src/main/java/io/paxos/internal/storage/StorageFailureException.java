@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.storage;
 
+import io.paxos.internal.base.UserFailures;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ public final class StorageFailureException extends IOException {
 
     /** Returns the failure of an operation that has not begun, because the volume lacks space. */
     public static StorageFailureException noSpace(String message) {
-        return new StorageFailureException(message, null, true);
+        return UserFailures.withAdvice(new StorageFailureException(message, null, true), message);
     }
 
     public boolean mayPass() {

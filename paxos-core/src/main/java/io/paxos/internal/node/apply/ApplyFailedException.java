@@ -38,7 +38,7 @@ public final class ApplyFailedException extends RuntimeException implements User
     private ApplyFailedException(Position position, @Nullable FailedCall call, Cause cause, Throwable thrown) {
         this(
                 describe(position, PlainText.oneLine(String.valueOf(thrown.toString()))),
-                describe(position, thrown.getClass().getName()),
+                describe(position, UserFailures.classAndAdviceOf(thrown)),
                 position.slot(),
                 call,
                 cause,
