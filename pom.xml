@@ -83,7 +83,8 @@
     <archunit.version>1.5.1</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jimfs.version>1.3.2</jimfs.version>
-    <z3.version>5.3.3</z3.version>
+    <!-- Z3 5 needs glibc 2.38, which Debian 12 lacks. -->
+    <z3.version>4.14.1</z3.version>
     <lincheck.version>3.7</lincheck.version>
     <spotbugs.version>4.10.5</spotbugs.version>
     <kotlin.version>2.5.0</kotlin.version>

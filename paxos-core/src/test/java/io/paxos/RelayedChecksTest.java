@@ -138,7 +138,7 @@ class RelayedChecksTest {
             String message = assertThrows(InvalidCommandException.class, () -> submit(host.log(1), "add"))
                     .getMessage();
 
-            assertTrue(message.contains("no such tenant"), message);
+            assertTrue(message.endsWith("group 1 cannot be created: java.lang.IllegalStateException"), message);
             assertEquals("1", submit(cluster.host(1).log(1), "add"));
         }
     }

@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
  * parked thread return at once, which hides lost wake-ups and wastes schedules. These waits use monitors instead.
  */
 public final class StrictWaits {
-    private static final List<Thread> UNPARKED = new ArrayList<>();
+    /** Lincheck does not see {@code wait} and {@code notifyAll} if the declared type is an interface. */
+    private static final ArrayList<Thread> UNPARKED = new ArrayList<>();
+
     private static boolean hasTimedOut;
 
     private StrictWaits() {}

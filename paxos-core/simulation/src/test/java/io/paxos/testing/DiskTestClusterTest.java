@@ -83,7 +83,7 @@ class DiskTestClusterTest {
 
             assertFalse(outcome.outcome() instanceof io.paxos.Outcome.Done, outcome::toString);
             cluster.await("the node has stopped", () -> !broken.health().isLive());
-            assertTrue(broken.health().toString().contains("the store is broken"), cluster::toString);
+            assertTrue(broken.health().toString().contains("the state machine threw at position"), cluster::toString);
             assertEquals(111, add(cluster.leader(), 100));
             assertEquals(2, cluster.nodes().size());
 

@@ -103,7 +103,7 @@ class NamesTest {
             })
     void anyOtherClusterIdIsRefused(String name) {
         assertEquals(
-                "cluster id: '" + name + "' must have 1..64 characters, each of A-Z a-z 0-9 . _ -",
+                "cluster id: '" + name.replace('\n', ' ') + "' must have 1..64 characters, each of A-Z a-z 0-9 . _ -",
                 assertThrows(IllegalArgumentException.class, () -> new ClusterId(name))
                         .getMessage());
     }

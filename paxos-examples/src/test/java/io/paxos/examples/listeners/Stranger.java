@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.paxos.model.ClusterId;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.netty.CredentialSource;
@@ -17,7 +19,6 @@ import io.paxos.transport.netty.client.PaxosClientBuilder;
 import io.paxos.transport.netty.internal.member.Announcement;
 import io.paxos.transport.netty.internal.member.ControlCodec;
 import io.paxos.transport.netty.internal.member.ControlFrame;
-import io.paxos.transport.netty.internal.member.Fixtures;
 import io.paxos.transport.netty.internal.member.HandshakeInfo;
 import io.paxos.transport.netty.internal.tls.CaTrust;
 import io.paxos.transport.netty.internal.tls.ClusterSecret;
@@ -126,17 +127,22 @@ record Stranger(String publicPart, boolean meetsHost, String storedValue) {
 
     private boolean isWelcomed(SocketFactory sockets) throws IOException {
         HandshakeInfo ofNode = HandshakeInfo.of(
-                        new Introduction(CLUSTER, Fixtures.member(CLAIMED.number()), 1), 1, NodeId.NONE, 1 << 20)
+                        new Introduction(CLUSTER, new MemberId(CLAIMED, new Incarnation(1)), 1),
+                        1,
+                        NodeId.NONE,
+                        1 << 20)
                 .addressedTo(new NodeId(1), new Announcement(Announcement.SenderStatus.LISTED, null));
         try (Socket socket = connect(sockets, Listener.MEMBERS)) {
-            socket.getOutputStream().write(Fixtures.hello(meetsHost ? ofNode.asHost() : ofNode));
+            socket.getOutputStream()
+                    .write(ControlCodec.encode(new ControlFrame.Hello(meetsHost ? ofNode.asHost() : ofNode)));
             byte[] header = socket.getInputStream().readNBytes(ControlCodec.HEADER_BYTES);
             if (header.length == 0) {
                 return false;
             }
             int length = ControlCodec.lengthOf(ByteBuffer.wrap(header));
             byte[] rest = socket.getInputStream().readNBytes(length - header.length);
-            return ControlCodec.decode(ByteBuffer.wrap(Fixtures.concat(header, rest))) instanceof ControlFrame.Welcome;
+            ByteBuffer answer = ByteBuffer.allocate(length).put(header).put(rest);
+            return ControlCodec.decode(answer.flip()) instanceof ControlFrame.Welcome;
         } catch (SSLException | SocketException closed) {
             return false;
         }

@@ -51,14 +51,15 @@ final class LearnerMutants {
                                 }
                                 for (MemberId voter :\
                                 """)
-                        .in(FOLLOWER, "} else if (message instanceof CatchUpPage page) {", """
-                                } else if (message instanceof Message.Prepare prepare) {
+                        .in(FOLLOWER, "case CatchUpPage page -> {", """
+                                case Message.Prepare prepare -> {
                                     var covered = new io.paxos.internal.model.SlotRange(prepare.from(), \
                                 io.paxos.internal.model.Slots.MAX);
                                     out.sendAfterWrites(from.node(), new Message.Promise(
                                             prepare.ballot(), prepare.attempt(), covered, 0, learner.knownChosen(),
                                             List.of(), List.of(), List.of()));
-                                } else if (message instanceof CatchUpPage page) {
+                                }
+                                case CatchUpPage page -> {
                                 """),
                 Mutant.of("pushed-before-chosen", "M5", "learners are sent a value when it is proposed")
                         .in(WINDOW, "Accept accept = new Accept(proposal);", """

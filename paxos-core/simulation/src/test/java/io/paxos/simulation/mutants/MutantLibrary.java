@@ -118,8 +118,7 @@ final class MutantLibrary {
         changedSources(mutant).forEach((file, text) -> units.add(new Source(file, text)));
         Classes classes = new Classes(FILES);
         // With the options of the build, unchanged classes keep their members.
-        List<String> options = List.of(
-                "-proc:none", "-nowarn", "-g", "-parameters", "--source=17", "--target=17", "-classpath", classPath());
+        List<String> options = List.of("-proc:none", "-nowarn", "-g", "-parameters", "-classpath", classPath());
         boolean compiled = COMPILER.getTask(null, classes, diagnostics, options, null, units)
                 .call();
         if (!compiled) {

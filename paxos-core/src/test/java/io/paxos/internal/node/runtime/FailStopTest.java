@@ -82,10 +82,13 @@ class FailStopTest {
         assertTrue(parts.failed.await(1, TimeUnit.SECONDS), "the listener is notified within a second");
         assertEquals(1, parts.failedCalls.get());
         assertSame(throwable, parts.cause);
-        CommandOutcome outcome = lastOutcome();
-        assertSame(
-                throwable,
-                assertInstanceOf(CommandOutcome.Failed.class, outcome).cause());
+        var failed = assertInstanceOf(CommandOutcome.Failed.class, lastOutcome());
+        if (place == Place.APPLY || throwable instanceof LinkageError) {
+            // The application may have thrown it, so another caller learns only its class.
+            assertTrue(failed.toString().contains(throwable.getClass().getName()), failed::toString);
+        } else {
+            assertSame(throwable, failed.cause());
+        }
 
         node.close();
         assertEquals(parts.sentWhenFailed.get(), parts.sent.get(), "frames sent after the failure");

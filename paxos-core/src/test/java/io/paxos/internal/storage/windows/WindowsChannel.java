@@ -150,8 +150,10 @@ final class WindowsChannel extends FileChannel {
     }
 
     @Override
-    public long transferTo(long position, long count, WritableByteChannel target) {
-        throw new UnsupportedOperationException();
+    public long transferTo(long position, long count, WritableByteChannel target) throws IOException {
+        ByteBuffer piece = ByteBuffer.allocate((int) Math.min(count, 8_192));
+        read(piece, position);
+        return target.write(piece.flip());
     }
 
     @Override

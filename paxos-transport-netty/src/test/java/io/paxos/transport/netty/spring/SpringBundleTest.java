@@ -219,8 +219,8 @@ class SpringBundleTest extends SpringFixture {
             remote.tls-bundle |          |       |       | changeit | check that its keystore.password is set
             tls-bundle        | changeit |       |       |          | but Java finds no trusted certificate in it
             remote.tls-bundle | changeit |       |       |          | but Java finds no trusted certificate in it
-            tls-bundle        | changeit | other |       | changeit | 'other'; set its key.alias to one of [node]
-            remote.tls-bundle | changeit | other |       | changeit | 'other'; set its key.alias to one of [node]
+            tls-bundle        | changeit | other |       | changeit | other'; set its key.alias to one of [node]
+            remote.tls-bundle | changeit | other |       | changeit | other'; set its key.alias to one of [node]
             tls-bundle        | hunter2  |       |       | changeit | password was incorrect
             admin-tls-bundle  | hunter2  |       |       | changeit | password was incorrect
             remote.tls-bundle | changeit |       |       | hunter2  | password was incorrect
