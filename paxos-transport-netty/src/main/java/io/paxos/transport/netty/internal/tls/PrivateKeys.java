@@ -20,7 +20,6 @@ import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.PSSParameterSpec;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -106,16 +105,25 @@ final class PrivateKeys {
     }
 
     private static void requireSupportedCurve(ECKey key) throws GeneralSecurityException {
-        AlgorithmParameters curve = AlgorithmParameters.getInstance("EC", "SunEC");
-        curve.init(key.getParams());
-        for (String name : CURVES) {
-            AlgorithmParameters supported = AlgorithmParameters.getInstance("EC", "SunEC");
-            supported.init(new ECGenParameterSpec(name));
-            if (Arrays.equals(supported.getEncoded(), curve.getEncoded())) {
+        AlgorithmParameters curve = parametersOf(key.getParams());
+        String name = nameOf(curve);
+        for (String supported : CURVES) {
+            if (name.equals(nameOf(parametersOf(new ECGenParameterSpec(supported))))) {
                 return;
             }
         }
         throw new InvalidKeyException("Java's TLS does not support its curve " + curve + "; use P-256, P-384 or P-521");
+    }
+
+    private static AlgorithmParameters parametersOf(AlgorithmParameterSpec curve) throws GeneralSecurityException {
+        AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC", "SunEC");
+        parameters.init(curve);
+        return parameters;
+    }
+
+    /** The JDK does not specify which of a curve's names it returns. */
+    private static String nameOf(AlgorithmParameters curve) throws GeneralSecurityException {
+        return curve.getParameterSpec(ECGenParameterSpec.class).getName();
     }
 
     /** Returns the certificates whose public key verifies a signature of the key. */
