@@ -151,6 +151,8 @@ class OldestDependenciesIT {
         return Tools.run(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow", // The oldest Netty uses it.
                 "-cp",
                 classPathOf(first) + File.pathSeparator + home,
                 "Service",
