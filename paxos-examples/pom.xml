@@ -573,7 +573,7 @@
                     <Multi-Release>true</Multi-Release>
                     <!-- Java ignores the jars that are missing. -->
                     <Class-Path>${rocksdb.jar}-linux64.jar ${rocksdb.jar}.jar</Class-Path>
-                    <!-- Without this entry, Java 24 and later warn when Netty loads its epoll library. -->
+                    <!-- Without this entry, Java warns when Netty loads its epoll library. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <Implementation-Version>${project.version}</Implementation-Version>
                   </manifestEntries>

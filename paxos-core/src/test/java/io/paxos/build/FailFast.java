@@ -17,7 +17,7 @@ import org.junit.platform.launcher.TestPlan;
 
 /**
  * Skips the remaining Jupiter tests in all JVMs of a build, once one test has failed. The running tests finish, so they
- * still stop their servers and unmount their disks. Surefire's {@code skipAfterFailureCount} has no effect on JUnit 5.
+ * still stop their servers and unmount their disks. Surefire's {@code skipAfterFailureCount} has no effect on Jupiter.
  *
  * <p>It is registered as a listener, which writes a marker file, and as a condition, which looks for that file.
  */

@@ -18,6 +18,7 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.util.List;
 import javax.net.ssl.HttpsURLConnection;
@@ -127,10 +128,20 @@ public record AdminClient(ServerAddress server, ServerLogin login, int timeoutMi
             throw new IOException("this is no admin port, or one of an older release");
         }
         try (body) {
-            byte[] bytes = body.readNBytes(bytesMax);
+            byte[] bytes = readReply(body, bytesMax);
             checkIo(bytes.length == connection.getContentLength(), "the reply is incomplete");
             String text = new String(bytes, UTF_8);
             return new AdminReply(isSuccess, PlainText.printableLines(text).strip());
+        }
+    }
+
+    private static byte[] readReply(InputStream body, int bytesMax) throws IOException {
+        try {
+            return body.readNBytes(bytesMax);
+        } catch (SocketTimeoutException silent) {
+            throw silent;
+        } catch (IOException ended) {
+            throw new IOException("the reply is incomplete", ended);
         }
     }
 }

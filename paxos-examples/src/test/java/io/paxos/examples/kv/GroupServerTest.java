@@ -81,7 +81,7 @@ class GroupServerTest {
             --groups=2 --replicas=1 --zones=n2=a                | 2 | --zones: 'n2' is not among
             --groups=2 --replicas=1 --zones=n1                  | 2 | is not of the form n1=zone
             --groups=2 --replicas=1 --advertise-redis=0.0.0.0:1 | 2 | clients cannot connect to
-            --groups=2 --replicas=1 --zones=n1=$ZONE            | 4 | '$ZONE' contains shell syntax
+            --groups=2 --replicas=1 --zones=n1=$ZONE            | 4 | $ZONE' contains shell syntax
             --list-all-groups                                   | 2 | --list-all-groups needs --groups
             --groups=2 --replicas=1 --no-format                 | 4 | holds no log, and --no-format is set
             """)

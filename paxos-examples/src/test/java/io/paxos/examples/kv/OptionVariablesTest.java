@@ -102,7 +102,7 @@ class OptionVariablesTest {
         assertFails(2, "PAXOS_KV_JOIN must be true or false", "JOIN=maybe");
         assertFails(2, "(--tls-ca comes from PAXOS_KV_TLS_CA)", "TLS_CA=");
         assertFails(4, "--no-format comes from PAXOS_KV_NO_FORMAT", "NO_FORMAT=true");
-        String none = File.separator + "none";
+        String none = File.separator + "none.pem";
         assertFails(4, "from PAXOS_KV_TLS_CA", "TLS_CA=" + none, "TLS_KEY=" + none, "TLS_CERTIFICATE=" + none);
         assertFails(2, "PAXOS_KV_PROT matches no option", "PORT=0", "PROT=1");
     }

@@ -92,7 +92,7 @@ final class Strace implements AutoCloseable {
 
     private static String threadOf(ProcessHandle server, String name) throws IOException {
         String whole = name.substring(0, Math.min(NAME_CHARS, name.length()));
-        // JDK 21 and later keep the first seven and the last six characters of a long name.
+        // The JDK keeps the first seven and the last six characters of a long name.
         String ends = name.substring(0, 7) + ".." + name.substring(name.length() - 6);
         Path threads = Path.of("/proc", "" + server.pid(), "task");
         try (Stream<Path> all = Files.list(threads)) {

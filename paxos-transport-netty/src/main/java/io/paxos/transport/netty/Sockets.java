@@ -16,7 +16,7 @@ import java.util.Objects;
  * {@link #preferred()}, or the implementation that matches the application's event loops.
  *
  * <p>To use epoll, add {@code io.netty:netty-transport-native-epoll} in your Netty version, with the classifier
- * {@code linux-x86_64} or {@code linux-aarch_64}. Java 24 and later then need
+ * {@code linux-x86_64} or {@code linux-aarch_64}. Java then needs
  * {@code --enable-native-access=ALL-UNNAMED}. On the module path, also pass
  * {@code --add-modules io.netty.transport.epoll.linux.x86_64,io.netty.transport.classes.epoll}.
  *

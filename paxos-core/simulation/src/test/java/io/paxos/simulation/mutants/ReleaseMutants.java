@@ -64,13 +64,14 @@ final class ReleaseMutants {
                                         TABLES_TEST + "theChildOfASplitInheritsTheRelease",
                                         "the child soon follows the other groups of its host"),
                         Mutant.of(
-                                        "hold-forgotten-at-start",
+                                        "release-forgotten-at-start",
                                         "C9",
-                                        "a node admits a held command before it has applied its log")
+                                        "a node judges a release before it has applied its log")
                                 .in(AGREEMENT, "session.isOpen(),", "true,")
                                 .caughtBy(
-                                        AGREEMENT_TEST + "aRestartedNodeDecidesOnlyAfterItHasAppliedItsLog",
-                                        "it needs an outdated report, and a command before the replay ends"),
+                                        AGREEMENT_TEST
+                                                + "aRestartedNodeRefusesNoConfirmedReleaseBeforeItHasAppliedItsLog",
+                                        "it needs a confirmed release, and a command before the replay ends"),
                         Mutant.of(
                                         "agreed-release-needs-reports",
                                         "C9",

@@ -203,6 +203,24 @@ class ReleaseAgreementTest {
     }
 
     @Test
+    void aRestartedNodeRefusesNoConfirmedReleaseBeforeItHasAppliedItsLog() {
+        upgrade(1);
+        agreedAfterAWhile();
+        assertNull(confirm(2));
+        assertEquals(List.of(2, 2, 2), agreedAfterAWhile());
+        restart(1, 3);
+        cluster.node(1).applyStuck = true;
+        cluster.run(1_000);
+
+        List<CommandOutcome> outcomes = cluster.node(1).submit("new", 20_000, 2);
+        cluster.run(1_000);
+        cluster.node(1).applyStuck = false;
+        cluster.runUntil("the command has an outcome", () -> !outcomes.isEmpty());
+
+        assertInstanceOf(CommandOutcome.Applied.class, outcomes.getFirst());
+    }
+
+    @Test
     void withoutASettingTheReleaseRisesOnlyAsFarAsACommandNeedsIt() {
         upgrade(0);
         assertInstanceOf(CommandOutcome.Applied.class, outcomeOfCommandOf(1));

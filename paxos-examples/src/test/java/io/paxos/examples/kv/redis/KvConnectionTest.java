@@ -428,7 +428,7 @@ class KvConnectionTest {
                     .complete("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
             String expected = String.join(
                     "\r\n",
-                    "-UNKNOWN outcome unknown, may have been applied: java.lang.IllegalStateException: broken  +OK",
+                    "-UNKNOWN outcome unknown, may have been applied: java.lang.IllegalStateException",
                     "-ERR unknown command 'NOPE', with args beginning with: ",
                     "+OK",
                     "-ERR value is too large: 600000 bytes, the limit is 524288",

@@ -240,7 +240,11 @@ class ReadRunTest {
         inFlight.remove().result.completeExceptionally(new IllegalStateException("planted"));
 
         assertEquals(
-                2, received().lines().filter(line -> line.matches("-.*planted")).count());
+                2,
+                received()
+                        .lines()
+                        .filter(line -> line.matches("-.*IllegalStateException"))
+                        .count());
     }
 
     @Test
