@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
+import io.paxos.model.NodeId;
 import io.paxos.tables.Table;
 import io.paxos.tables.TableMachine;
 import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** A change that can still take effect never reports that it was cancelled. Isolated members keep the calls open. */
 class CancelledCallsTest {
     private static final byte[] COMMAND = {1};
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static StateMachine echo() {
         return new StateMachine() {
@@ -50,6 +53,8 @@ class CancelledCallsTest {
             cluster.isolate(node);
 
             assertNoneCanBeCancelled(commandsOn(node));
+            var removal = MembershipChange.from(node.status().membership()).remove(new NodeId(3));
+            assertNoneCanBeCancelled(List.of(node.changeMembership(removal, TIMEOUT)));
             assertTrue(node.submit(COMMAND).thenApply(result -> 1).cancel(true), "a caller's own stage");
         }
     }
@@ -64,6 +69,11 @@ class CancelledCallsTest {
             assertNoneCanBeCancelled(commandsOn(host.log(1)));
             assertNoneCanBeCancelled(commandsOn(host.forKey("tea")));
             assertNoneCanBeCancelled(List.of(transaction.commit(), transaction.commit()));
+            assertNoneCanBeCancelled(List.of(
+                    host.createGroupIfAbsent(7, TIMEOUT),
+                    host.deleteGroup(7, TIMEOUT),
+                    host.drainHost(new NodeId(3), TIMEOUT),
+                    host.confirmRelease(2, TIMEOUT)));
         }
     }
 

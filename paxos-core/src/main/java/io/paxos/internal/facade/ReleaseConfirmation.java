@@ -6,6 +6,7 @@ import io.paxos.NodeClosedException;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.admission.Objection;
+import io.paxos.internal.base.jvm.CommandFuture;
 import io.paxos.internal.facade.node.OutcomeMapper;
 import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.node.client.CommandOutcome;
@@ -27,7 +28,7 @@ public final class ReleaseConfirmation {
     private final int release;
     private final boolean isTrial;
     private final long deadlineNanos;
-    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final CompletableFuture<Void> done = new CommandFuture<>();
 
     /** One request at a time, because a second one could raise the release after the first was refused. */
     private final AtomicBoolean isAsking = new AtomicBoolean();

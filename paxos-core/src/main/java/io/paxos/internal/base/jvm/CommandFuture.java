@@ -15,6 +15,14 @@ public final class CommandFuture<T extends @Nullable Object> extends Completable
         return source instanceof CommandFuture ? new CommandFuture<>() : new CompletableFuture<>();
     }
 
+    /** Returns a future that ends as the source does. */
+    public static <T extends @Nullable Object> CompletableFuture<T> following(CompletableFuture<T> source) {
+        var follower = new CommandFuture<T>();
+        var _ = source.handle((value, failure) ->
+                failure == null ? follower.complete(value) : follower.completeExceptionally(failure));
+        return follower;
+    }
+
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
         return false;

@@ -4,6 +4,7 @@ package io.paxos.internal.facade.node;
 import io.paxos.MembershipChange;
 import io.paxos.MembershipOutcome;
 import io.paxos.MembershipOutcome.Reason;
+import io.paxos.internal.base.jvm.CommandFuture;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.driver.member.ChangeOutcome;
@@ -30,9 +31,9 @@ record ChangeSubmitter(NodeRuntime runtime, Transport transport) {
             return CompletableFuture.completedFuture(
                     new MembershipOutcome.Refused(Reason.INVALID, String.valueOf(invalid.getMessage())));
         }
-        return runtime.changes()
+        return CommandFuture.following(runtime.changes()
                 .request(request, timeoutMillis)
-                .thenApply(outcome -> convert(change, outcome.orElse(null)));
+                .thenApply(outcome -> convert(change, outcome.orElse(null))));
     }
 
     private static MembershipOutcome convert(MembershipChange change, @Nullable ChangeOutcome outcome) {

@@ -2,6 +2,7 @@
 package io.paxos.internal.facade.node;
 
 import io.paxos.UnknownOutcomeException;
+import io.paxos.internal.base.jvm.CommandFuture;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.failure.SkipRequest;
@@ -24,7 +25,7 @@ public final class CommandSkips {
             throw new IllegalArgumentException("checksum: expected the eight hexadecimal digits of the failed command");
         }
         long timeoutMillis = Timeouts.millisOf(node.configuration().submitTimeout());
-        CompletableFuture<@Nullable Void> skipped = new CompletableFuture<>();
+        CompletableFuture<@Nullable Void> skipped = new CommandFuture<>();
         var _ = node.runtime()
                 .changes()
                 .<SkipRequest.Outcome>request((driver, completion) ->

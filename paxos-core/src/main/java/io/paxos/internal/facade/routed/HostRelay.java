@@ -15,6 +15,7 @@ import io.paxos.ReadTimedOutException;
 import io.paxos.ReplicatedGroups;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.UserFailures;
+import io.paxos.internal.base.jvm.CommandFuture;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.TransactionBuilder;
@@ -298,7 +299,7 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
     public CompletableFuture<Void> confirmRelease(int release, Duration timeout) {
         AllowedRange.require("release", release, 1, Integer.MAX_VALUE);
         long deadlineMillis = RelayThread.nowMillis() + Timeouts.millisOf(timeout);
-        CompletableFuture<Void> done = new CompletableFuture<>(); // A derived future would wrap failures.
+        CompletableFuture<Void> done = new CommandFuture<>(); // A derived future would wrap failures.
         var _ = groupNumbers()
                 .thenCompose(groups -> confirmIn(groups, ReplicaCall.confirmRelease(release, true), deadlineMillis)
                         .thenCompose(
