@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.internal.base.PlainText;
+import io.paxos.transport.netty.internal.tls.ClusterSecret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,8 +25,12 @@ class SecretOptionTest {
     }
 
     @Test
-    void aSecretInPlaceOfItsFileIsNotShown() {
-        for (String secret : List.of("0f3a9c41d27be8650f3a9c41d27be865", "/k9+Zx/Q2mT0aVb7Lr1Ye5Hw8NcU3sDp")) {
+    void aSecretInPlaceOfItsFileIsNotShown() throws IOException {
+        for (String secret : List.of(
+                "0f3a9c41d27be8650f3a9c41d27be865",
+                "Summer.2027",
+                home + "/" + ClusterSecret.generate(),
+                "/k9+Zx/Q2mT0aVb7Lr1Ye5Hw8NcU3sDp")) {
             assertEquals(
                     "cannot read the secret: no such file; expected the name of a file, and not its content",
                     assertThrows(IllegalArgumentException.class, () -> SecretOption.read(Path.of(secret)))

@@ -178,6 +178,7 @@ class MemberSecretTest {
     void aMistakenModeDuringTheUpgradeCanBeTakenBack() {
         cluster.startAll(PLAIN);
         cluster.start(1, this::requiring);
+        cluster.awaitReason(1, "only its TLS mode closes the member port, until [n2, n3] connect");
 
         cluster.start(1, closed);
 

@@ -11,14 +11,19 @@ import java.util.regex.Pattern;
 
 /** Reads files that an operator supplies, such as certificates and passwords. */
 public final class SmallFiles {
-    private static final Pattern EXTENSION = Pattern.compile("\\.\\w{1,10}$");
+    private static final Pattern EXTENSION = Pattern.compile("\\.[a-z][a-z0-9]{0,9}$");
+
+    /** A cluster's secret or its public part. */
+    private static final Pattern SECRET = Pattern.compile("paxos-(secret|public)-[\\w-]{100}");
 
     private SmallFiles() {}
 
     /** Returns the whole content. The message of a failure begins with the file's name, unless that may be a secret. */
     public static byte[] read(Path file, int bytesMax) throws IOException {
         checkIo(
-                Files.exists(file) || looksLikeAName(file),
+                Files.exists(file)
+                        || (looksLikeAName(file)
+                                && !SECRET.matcher(file.toString()).find()),
                 "no such file; expected the name of a file, and not its content");
         checkIo(!Files.notExists(file), file + ": no such file");
         checkIo(Files.isReadable(file), file + ": permission denied");

@@ -35,7 +35,7 @@ public final class PortClosing {
     private final PeerLinks links;
     private final ChannelGroup accepted;
     private final TlsMark mark;
-    private boolean haveAllMembersMet;
+    private volatile boolean haveAllMembersMet;
     private volatile @Nullable String markFailure;
 
     private PortClosing(TransportContext local, MemberTls tls, PeerLinks links, ChannelGroup accepted, TlsMark mark) {
@@ -133,10 +133,13 @@ public final class PortClosing {
             return List.of(
                     "cannot record that the member port is closed, so a restart would open it briefly: " + failure);
         }
-        List<NodeId> awaited = tls.isRequired() ? List.of() : awaitedMembers();
+        List<NodeId> awaited = haveAllMembersMet || !tls.usesSecret() ? List.of() : awaitedMembers();
+        String state = tls.isRequired()
+                ? "only its TLS mode closes the member port"
+                : "the member port still serves any process";
         return awaited.isEmpty()
                 ? List.of()
-                : List.of("the member port still serves any process, until " + awaited
+                : List.of(state + ", until " + awaited
                         + " connect with the secret. Start each with the secret, or remove it from the cluster");
     }
 }
