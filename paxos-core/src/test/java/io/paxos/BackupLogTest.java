@@ -207,6 +207,10 @@ final class BackupLogTest {
         Path kept = home.toRealPath().resolve("file.damaged.kept");
         assertEquals(List.of("the last backup is damaged, and is now " + kept), warnings);
         assertArrayEquals(Arrays.copyOf(newer, newer.length - 1), Files.readAllBytes(kept));
+        Files.write(file, Arrays.copyOf(newer, 20));
+        copy("empty");
+        assertEquals(newer.length - 1, Files.size(kept));
+        assertEquals(20, Files.size(home.resolve("file.damaged-2.kept")));
 
         refusal = assertThrows(IOException.class, () -> copy("lost")).getMessage();
         assertTrue(refusal.contains("another cluster that is also named shop"), "a lower slot stays too: " + refusal);

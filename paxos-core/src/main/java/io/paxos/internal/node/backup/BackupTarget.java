@@ -113,10 +113,18 @@ public final class BackupTarget {
                 checkIo(
                         BackupFile.otherKindOf(file) == null,
                         name + " exists, and is no backup; choose another file, or delete this one");
-                return new Kept(sibling("damaged"), "the last backup is damaged, and is now ");
+                return new Kept(freeSibling("damaged"), "the last backup is damaged, and is now ");
             }
         }
         return null;
+    }
+
+    private Path freeSibling(String label) {
+        Path free = sibling(label);
+        for (int number = 2; Files.exists(free); number++) {
+            free = sibling(label + "-" + number);
+        }
+        return free;
     }
 
     private Path sibling(String label) {
