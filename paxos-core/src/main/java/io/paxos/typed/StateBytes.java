@@ -5,6 +5,7 @@ import io.paxos.internal.base.Causes;
 import io.paxos.internal.base.LossyValueException;
 import io.paxos.typed.Utf8Text.Fallback;
 import java.util.Arrays;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,11 @@ final class StateBytes<S> {
     }
 
     byte @Nullable [] encode(S state) {
-        return orNull(() -> codec.encode(state));
+        return encodeWith(codec::encode, state);
+    }
+
+    byte @Nullable [] encodeWith(Function<? super S, byte[]> encoder, S state) {
+        return orNull(() -> encoder.apply(state));
     }
 
     /** Leaves the array unchanged. */

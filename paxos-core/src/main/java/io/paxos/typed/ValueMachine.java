@@ -439,18 +439,11 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
     /** A small state is encoded at once, so that not even the first step that modifies it can change the snapshot. */
     private Snapshot capture(@Nullable Function<? super S, byte[]> oldFormat) {
         boolean isAtRisk = !ImmutableTypes.include(state) && bytes.isSmall(state);
-        byte[] encoded = !isAtRisk ? null : oldFormat == null ? bytes.encode(state) : encodeOrNull(oldFormat);
+        byte[] encoded =
+                !isAtRisk ? null : oldFormat == null ? bytes.encode(state) : bytes.encodeWith(oldFormat, state);
         return encoded == null
                 ? snapshots.capture(copyIfModified(state), oldFormat)
                 : snapshots.capture(state, _ -> encoded.clone());
-    }
-
-    private byte @Nullable [] encodeOrNull(Function<? super S, byte[]> oldFormat) {
-        try {
-            return oldFormat.apply(state);
-        } catch (RuntimeException thrown) {
-            return null; // The writing of the snapshot repeats the call, and reports its failure.
-        }
     }
 
     @Override

@@ -45,7 +45,6 @@ final class Jackson2Mappers extends Jackson {
                         .streamReadConstraints(readLimits())
                         .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
                         .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                        .disable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                         .build()))
                 .annotationIntrospector(new Jackson2Introspector(SCALARS))
                 .addModules(ObjectMapper.findModules().stream()
@@ -91,7 +90,8 @@ final class Jackson2Mappers extends Jackson {
     }
 
     private static JsonMapper.Builder common(JsonMapper.Builder builder) {
-        return builder.visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
+        return builder.disable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER) // See Decimals.
+                .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
                 .addModule(new SimpleModule("stored order")
                         .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
                         .addAbstractTypeMapping(Map.class, LinkedHashMap.class))

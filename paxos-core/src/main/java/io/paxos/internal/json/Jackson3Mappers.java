@@ -48,7 +48,6 @@ final class Jackson3Mappers extends Jackson {
                         .streamWriteConstraints(StreamWriteConstraints.builder()
                                 .maxNestingDepth(JsonOutline.DEPTH_MAX)
                                 .build())
-                        .disable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                         .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
                         .build()))
                 .annotationIntrospector(new Jackson3Introspector(SCALARS))
@@ -89,8 +88,8 @@ final class Jackson3Mappers extends Jackson {
     }
 
     private static JsonMapper.Builder common(JsonMapper.Builder builder) {
-        return builder.changeDefaultVisibility(
-                        visibility -> visibility.withFieldVisibility(JsonAutoDetect.Visibility.ANY))
+        return builder.disable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER) // See Decimals.
+                .changeDefaultVisibility(visibility -> visibility.withFieldVisibility(JsonAutoDetect.Visibility.ANY))
                 .addModule(new SimpleModule("stored order")
                         .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
                         .addAbstractTypeMapping(Map.class, LinkedHashMap.class))
