@@ -438,12 +438,15 @@ public final class ValueMachine<S, C, R, Q, A> extends TypedStateMachine<C, R, Q
 
     /** A small state is encoded at once, so that not even the first step that modifies it can change the snapshot. */
     private Snapshot capture(@Nullable Function<? super S, byte[]> oldFormat) {
-        boolean isAtRisk = !ImmutableTypes.include(state) && bytes.isSmall(state);
-        byte[] encoded =
-                !isAtRisk ? null : oldFormat == null ? bytes.encode(state) : bytes.encodeWith(oldFormat, state);
-        return encoded == null
-                ? snapshots.capture(copyIfModified(state), oldFormat)
-                : snapshots.capture(state, _ -> encoded.clone());
+        byte[] encoded = null;
+        if (!ImmutableTypes.include(state) && bytes.isSmall(state)) {
+            encoded = oldFormat == null ? bytes.encode(state) : bytes.encodeWith(oldFormat, state);
+        }
+        return encoded == null ? snapshots.capture(copyIfModified(state), oldFormat) : captureEncoded(encoded);
+    }
+
+    private Snapshot captureEncoded(byte[] encoded) {
+        return snapshots.capture(state, _ -> encoded.clone());
     }
 
     @Override

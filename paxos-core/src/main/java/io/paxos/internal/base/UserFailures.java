@@ -48,13 +48,13 @@ public final class UserFailures {
 
     private UserFailures() {}
 
-    /** For an exception that the library throws inside the application's code. Anyone may read the advice. */
+    /** Attaches text that any caller may read, although the exception passes through the application's code. */
     public static <E extends Throwable> E withAdvice(E thrown, String advice) {
         thrown.addSuppressed(new Advice(advice));
         return thrown;
     }
 
-    /** Returns the class of the exception, and the {@linkplain #withAdvice advice} of the library for any cause. */
+    /** Returns the exception's class, and the first {@linkplain #withAdvice advice} that it or a cause carries. */
     public static String classAndAdviceOf(Throwable thrown) {
         return thrown.getClass().getName()
                 + Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)

@@ -199,7 +199,7 @@ final class NonVotingReplica {
     private void onMemberMessage(MemberId from, Message message, EffectsBuilder out) {
         switch (message) {
             case CatchUpRequest request
-            when (isLearner() || memberships.allowsChanges()) -> catchUp.onRequest(from, request, out);
+            when isLearner() || memberships.allowsChanges() -> catchUp.onRequest(from, request, out);
             case CatchUpPage page -> {
                 catchUp.onPeerPrefix(from, page.knownChosen());
                 catchUp.onPage(from, page, out);

@@ -197,63 +197,63 @@ public final class LocalHost<M extends StateMachine> implements PaxosHost<M>, St
 
     @Override
     public CompletableFuture<Void> addHost(NodeId host, String address, String zone, Duration timeout) {
-        return CommandFuture.following(running()
+        return running()
                 .plans
                 .submit(
                         planner -> planner.addHost(host, zone, new HostAddressCheck(runtime()).checked(host, address)),
-                        timeout));
+                        timeout);
     }
 
     @Override
     public CompletableFuture<Void> addWitnessHost(NodeId host, String address, String zone, Duration timeout) {
-        return CommandFuture.following(running()
+        return running()
                 .plans
                 .submit(
                         planner ->
                                 planner.addWitness(host, zone, new HostAddressCheck(runtime()).checked(host, address)),
-                        timeout));
+                        timeout);
     }
 
     @Override
     public CompletableFuture<Void> drainHost(NodeId host, Duration timeout) {
-        return CommandFuture.following(running().plans.submit(planner -> planner.drainHost(host, false), timeout));
+        return running().plans.submit(planner -> planner.drainHost(host, false), timeout);
     }
 
     @Override
     public CompletableFuture<Void> abandonHost(NodeId host, Duration timeout) {
-        return CommandFuture.following(running().plans.submit(planner -> planner.drainHost(host, true), timeout));
+        return running().plans.submit(planner -> planner.drainHost(host, true), timeout);
     }
 
     @Override
     public CompletableFuture<Void> replaceHost(NodeId host, Duration timeout) {
-        return CommandFuture.following(running().plans.submit(planner -> planner.replaceHost(host), timeout));
+        return running().plans.submit(planner -> planner.replaceHost(host), timeout);
     }
 
     @Override
     public CompletableFuture<Void> replaceHost(
             NodeId host, NodeId successor, String address, String zone, Duration timeout) {
-        return CommandFuture.following(running()
+        return running()
                 .plans
                 .submit(
                         planner -> planner.replaceHost(
                                 host, successor, zone, new HostAddressCheck(runtime()).checked(successor, address)),
-                        timeout));
+                        timeout);
     }
 
     @Override
     public CompletableFuture<Void> moveGroup(int group, List<NodeId> hosts, Duration timeout) {
         List<NodeId> copy = List.copyOf(hosts);
-        return CommandFuture.following(running().plans.submit(planner -> planner.pinGroup(group, copy), timeout));
+        return running().plans.submit(planner -> planner.pinGroup(group, copy), timeout);
     }
 
     @Override
     public CompletableFuture<Void> unpinGroup(int group, Duration timeout) {
-        return CommandFuture.following(running().plans.submit(planner -> planner.unpinGroup(group), timeout));
+        return running().plans.submit(planner -> planner.unpinGroup(group), timeout);
     }
 
     @Override
     public CompletableFuture<Boolean> createGroupIfAbsent(int group, Duration timeout) {
-        return CommandFuture.following(running().plans.change(planner -> planner.createGroup(group), timeout));
+        return running().plans.change(planner -> planner.createGroup(group), timeout);
     }
 
     @Override
@@ -289,7 +289,7 @@ public final class LocalHost<M extends StateMachine> implements PaxosHost<M>, St
 
     @Override
     public CompletableFuture<Boolean> cancelSplit(int group, Duration timeout) {
-        return CommandFuture.following(running().plans.change(planner -> planner.cancelSplit(group), timeout));
+        return running().plans.change(planner -> planner.cancelSplit(group), timeout);
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.paxos.internal.facade.host;
 import static io.paxos.internal.base.Checks.checkState;
 
 import io.paxos.ReadLevel;
+import io.paxos.internal.base.jvm.CommandFuture;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.agent.PlacementMachine;
@@ -26,13 +27,13 @@ public record PlanSubmitter(RunningNode node, PlacementMachine machine, Predicat
      * @param timeout bounds each read and each command
      */
     public CompletableFuture<Void> submit(Function<PlacementPlanner, Plan> command, Duration timeout) {
-        return change(command, timeout).thenApply(hasChanged -> null);
+        return CommandFuture.following(change(command, timeout).thenApply(hasChanged -> null));
     }
 
     /** Like {@link #submit}. The result is false if the goal was already stored. */
     public CompletableFuture<Boolean> change(Function<PlacementPlanner, Plan> command, Duration timeout) {
         Timeouts.require("timeout", timeout);
-        return attempt(command, timeout, ATTEMPTS_MAX);
+        return CommandFuture.following(attempt(command, timeout, ATTEMPTS_MAX));
     }
 
     private CompletableFuture<Boolean> attempt(Function<PlacementPlanner, Plan> command, Duration timeout, int left) {

@@ -21,9 +21,7 @@ public final class SmallFiles {
     /** Returns the whole content. The message of a failure begins with the file's name, unless that may be a secret. */
     public static byte[] read(Path file, int bytesMax) throws IOException {
         checkIo(
-                Files.exists(file)
-                        || (looksLikeAName(file)
-                                && !SECRET.matcher(file.toString()).find()),
+                Files.exists(file) || looksLikeAName(file),
                 "no such file; expected the name of a file, and not its content");
         checkIo(!Files.notExists(file), file + ": no such file");
         checkIo(Files.isReadable(file), file + ": permission denied");
@@ -40,6 +38,9 @@ public final class SmallFiles {
 
     /** An operator may give a password or a secret in place of its file. No message must then quote it. */
     private static boolean looksLikeAName(Path file) {
+        if (SECRET.matcher(file.toString()).find()) {
+            return false;
+        }
         Path top = file.getNameCount() > 1 ? file.subpath(0, 1) : null;
         return EXTENSION.matcher(file.toString()).find()
                 || (top != null
