@@ -31,6 +31,8 @@ public final class Backup {
      * Copies the newest intact snapshot of a running or stopped node, and the chosen (committed) log after it. On
      * return, the file is durable. Only its owner can read it. It replaces an existing file atomically.
      *
+     * <p>With {@link StateMachine#NONE}, it copies all retained entries.
+     *
      * <p>The files of a node that is cut off do not show what it has missed. To include every acknowledged command,
      * use {@link PaxosNode#backup}. Votes with an unknown result are left out, with a warning.
      *
@@ -78,7 +80,8 @@ public final class Backup {
      *
      * <p>Restored commands keep their log positions, and new commands get higher ones. Two restores of one backup must
      * not use the same new positions. The new log therefore continues at a slot (log index) derived from the current
-     * time. The clock must be correct.
+     * time. The clock must be correct. With {@link StateMachine#NONE}, the retained entries move to that slot and stay
+     * readable, and agreed time does not advance.
      *
      * <p>Agreed time advances by the age of the source, so that expired leases stay expired. That age is unknown for a
      * plain snapshot, for a backup without a date, and for a directory without commit time.

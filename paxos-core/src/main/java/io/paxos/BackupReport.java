@@ -13,8 +13,8 @@ import java.util.Map;
  *
  * @param files the last slot and the length of each file
  * @param coveredGroups the groups of these files, in ascending order
- * @param lackingGroups the cluster's other groups, in ascending order. Back them up on their own hosts. A call without
- *     a running host does not know the groups from {@link PaxosHost#createGroupIfAbsent}
+ * @param lackingGroups the cluster's other groups, in ascending order. Back them up on their own hosts. Backups of
+ *     releases before 0.7 do not list the groups from {@link PaxosHost#createGroupIfAbsent}, and their check warns
  */
 public record BackupReport(Map<Path, BackupInfo> files, List<Integer> coveredGroups, List<Integer> lackingGroups) {
     public BackupReport {

@@ -265,8 +265,8 @@ public interface PaxosHost<M extends StateMachine> extends PaxosServer, Replicat
      * Calls {@link #restoreGroup} for each stopped group, as {@code group restore all} does. Running groups stay as
      * they are, so a second call continues the first. See {@link HostBuilder#restoring}.
      *
-     * <p>The new cluster repeats the splits of the old one. So if the groups can split, it refuses the directory of a
-     * host whose placement is unreadable.
+     * <p>The new cluster creates the tenants of the old one, and repeats its splits. So if the groups can split, it
+     * refuses the directory of a host whose placement is unreadable.
      *
      * @param source a directory of {@link #backup}s, or the directory of a host
      * @return the reports by group

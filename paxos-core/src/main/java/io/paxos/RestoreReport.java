@@ -11,6 +11,7 @@ package io.paxos;
  *     a vote for an earlier leader than the last one that the node knew
  * @param lastSlot the last restored slot. Commands in later slots are lost, unless a survivor's store includes them or
  *     all missing slots before them
- * @param firstNewSlot the first slot that the new cluster uses
+ * @param firstNewSlot the first slot for new commands. With {@link StateMachine#NONE}, the restored entries precede it
+ *     directly, so each has moved by {@code firstNewSlot - 1 - lastSlot} slots
  */
 public record RestoreReport(long certainSlot, long uncertainSlots, long lastSlot, long firstNewSlot) {}

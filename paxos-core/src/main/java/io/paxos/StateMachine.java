@@ -48,7 +48,7 @@ public interface StateMachine {
     /**
      * Makes the cluster a plain durable log, which {@link LogReader} reads. Results are empty, and {@link Outcome.Done}
      * holds the position. Set it on every member, with {@link NodeBuilder#logRetainedBytes} or
-     * {@link NodeBuilder#logRetainedAge}. A new member fetches the retained log. A backup does not contain it.
+     * {@link NodeBuilder#logRetainedAge}. A new member fetches the retained log, and a backup contains it.
      */
     StateMachine NONE = new StateMachine() {
         @Override

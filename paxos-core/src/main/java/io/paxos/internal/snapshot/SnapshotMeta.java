@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param membership the membership in force after {@code slot}
  * @param slot the last included slot, 1..{@link Slots#MAX}
  * @param agreedTimeMillis the value of the cluster's replicated clock at {@code stateSlot}
- * @param chain the hash of all applied slots and their results, or {@link #WITNESS_CHAIN}
+ * @param chain the hash of all applied slots and their results, or {@link #WITNESS_CHAIN} or {@link #PLAIN_LOG_CHAIN}
  * @param pending the membership that is chosen (committed) but not in force yet, or null
  * @param cluster the name of the cluster in a backup file; null in the snapshots that a node writes
  * @param stateSlot the last slot that was applied to the stored state and client sessions, or 0 if none was. It equals
@@ -41,6 +41,9 @@ public record SnapshotMeta(
 
     /** Marks the snapshot of a witness, which has no state and no hashes: "WITNESS!" in ASCII. */
     public static final long WITNESS_CHAIN = 0x5749544E45535321L;
+
+    /** Marks the backup of a node without a state machine, whose log must stay readable: "PLAINLOG" in ASCII. */
+    public static final long PLAIN_LOG_CHAIN = 0x504C41494E4C4F47L;
 
     public SnapshotMeta {
         checkArgument(!founding.isNone(), "snapshot founding: a founding id is required");

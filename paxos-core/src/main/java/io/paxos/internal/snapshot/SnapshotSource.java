@@ -3,9 +3,11 @@ package io.paxos.internal.snapshot;
 
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +20,11 @@ import org.jspecify.annotations.Nullable;
  * Internal: applications must not depend on this class.
  */
 public final class SnapshotSource implements Closeable {
+    /** Receives the slots of a log in ascending order. */
+    public interface LogTarget {
+        void append(long slot, Value value) throws IOException;
+    }
+
     private final SnapshotFile file;
     private final SnapshotMeta meta;
     private final long bytes;
@@ -87,6 +94,29 @@ public final class SnapshotSource implements Closeable {
             SnapshotReader reader = reader(bytes -> {});
             var unusedBytes = reader.readToEnd();
             reader.readLog(consumer);
+        }
+    }
+
+    /**
+     * Like {@link #readLog}, for the slots in a range.
+     *
+     * @param progress receives the number of bytes read so far
+     */
+    public void copyLog(long firstSlot, long lastSlot, LogTarget target, LongConsumer progress) throws IOException {
+        SnapshotReader reader = reader(progress);
+        var unusedBytes = reader.readToEnd();
+        try {
+            reader.readLog(entry -> {
+                try {
+                    if (entry.slot() >= firstSlot && entry.slot() <= lastSlot) {
+                        target.append(entry.slot(), entry.value());
+                    }
+                } catch (IOException failed) {
+                    throw new UncheckedIOException(failed);
+                }
+            });
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
         }
     }
 

@@ -3,6 +3,7 @@ package io.paxos.examples.backup;
 
 import io.paxos.BackupInfo;
 import io.paxos.BackupListener;
+import io.paxos.internal.base.Ages;
 import io.paxos.internal.base.PlainText;
 import io.paxos.internal.node.backup.BackupObserver;
 import io.paxos.internal.storage.FileInUseException;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,6 +70,11 @@ final class BackupConsole implements BackupListener, BackupObserver {
     @Override
     public void warning(String text) {
         printNote(text);
+    }
+
+    @Override
+    public void backupAge(Duration age) {
+        printResult("By this machine's clock, the backup " + Ages.describe(age) + ".");
     }
 
     void printNote(String text) {

@@ -16,12 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** Verifies a directory with the backups of groups, and checks that it covers all keys of its cluster. */
+/** Verifies a directory with the backups of groups, and checks that it covers all keys and tenants. */
 record CollectionCheck(Path directory, BackupConsole console) {
     /** Returns normally only if every file is intact, and no group is missing. */
     void run() throws IOException {
         BackupManifest manifest = BackupManifest.in(directory);
-        BackupCollection collection = BackupCollection.in(directory);
+        BackupCollection collection = BackupCollection.withTenantsIn(directory);
         if (collection.files().isEmpty()) {
             boolean holdsLogs = Files.exists(directory.resolve("identity"));
             throw new IOException(directory + " is not a regular file, and holds no backups of groups"
@@ -56,19 +56,22 @@ record CollectionCheck(Path directory, BackupConsole console) {
         }
         List<Instant> times =
                 intact.stream().map(CollectionCheck::writtenAt).sorted().toList();
-        console.printResult(directory + " is intact, and holds all "
-                + intact.stream().filter(each -> each.hashSlots().count() > 0).count()
+        boolean knowsTenants = manifest != null || collection.tenants() != null;
+        if (!knowsTenants) {
+            console.warning(BackupCollection.WITHOUT_LIST);
+        }
+        console.printResult(directory + " is intact, and holds " + (knowsTenants ? "all " : "") + intact.size()
                 + " groups of cluster " + intact.get(0).name().cluster() + ". Written between " + times.get(0) + " and "
                 + times.get(times.size() - 1) + ".");
     }
 
     private void requireComplete(BackupCollection collection, List<GroupBackup> intact, List<Integer> unusable)
             throws IOException {
-        int count = intact.isEmpty() ? 0 : intact.get(0).name().hashSlotGroups();
         List<Integer> missing = intact.isEmpty() ? List.of() : collection.missingGroups(intact.get(0));
         StringJoiner problems = new StringJoiner(", and ", directory + " ", "");
         if (!missing.isEmpty()) {
-            problems.add("lacks " + BackupCollection.describe(missing) + " of " + count);
+            problems.add("lacks " + BackupCollection.describe(missing) + " of "
+                    + (collection.files().size() + missing.size()));
         }
         if (!unusable.isEmpty()) {
             problems.add("has unusable files of " + BackupCollection.describe(unusable) + "; delete or replace those");

@@ -11,6 +11,8 @@ import io.paxos.transport.netty.internal.report.InfoParser;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Asks a running host for snapshots that include all earlier writes of their group.
@@ -29,9 +31,18 @@ record GroupSnapshots(CommandPorts port, Duration timeout) {
 
     /** Returns the groups in which the host votes. */
     List<Integer> groupsOf(NodeId host) throws IOException {
+        return groupsWith(
+                row -> List.of(row.getOrDefault("voters", "").split(",")).contains(host.toString()));
+    }
+
+    /** Returns the groups without hash slots, apart from those that are still being created. */
+    List<Integer> tenants() throws IOException {
+        return groupsWith(row -> "-".equals(row.get("slots")) && !"founding".equals(row.get("state")));
+    }
+
+    private List<Integer> groupsWith(Predicate<Map<String, String>> isWanted) throws IOException {
         return port.list().members().stream()
-                .filter(row ->
-                        List.of(row.getOrDefault("voters", "").split(",")).contains(host.toString()))
+                .filter(isWanted)
                 .flatMap(row -> InfoParser.number(row.getOrDefault("group", "")).stream()
                         .boxed())
                 .map(Long::intValue)

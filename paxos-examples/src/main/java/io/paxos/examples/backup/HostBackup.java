@@ -4,12 +4,15 @@ package io.paxos.examples.backup;
 import io.paxos.BackupInfo;
 import io.paxos.BackupOption;
 import io.paxos.internal.facade.backup.DirectoryBackups;
+import io.paxos.internal.facade.backup.SurvivingPlacement;
 import io.paxos.internal.host.backup.HostBackupWriter;
+import io.paxos.internal.host.backup.TenantList;
 import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.internal.journal.InspectedJournal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,13 @@ record HostBackup(HostFiles host, @Nullable GroupSnapshots server, boolean allow
         int written = writer.writeAll(groups, this);
         console.printResult("Wrote " + written + " backups of " + host.host()
                 + ". Do the same on the other hosts, and check all files together with 'backup verify DIR'.");
+    }
+
+    /** The files can lag behind the running host, so its own listing adds the newest tenants. */
+    @Override
+    public TenantList tenants() throws IOException {
+        List<Integer> running = server == null ? List.of() : server.tenants();
+        return SurvivingPlacement.tenantsOf(host).with(running, List.of());
     }
 
     @Override

@@ -112,10 +112,11 @@ class GroupRestoreIT {
             Files.copy(home.resolve("all/group-2-n2.backup"), part.resolve("group-2-n2.backup"));
             operator.run("group restore all --from ~/part --server @2").assertFailed(1, "lacks groups 1, 3, 4");
             assertEquals(
-                    "restored groups 1, 3, 4",
+                    "restored groups 1, 3, 4. By the clock of n3, the oldest backup is AGE old",
                     operator.run("group restore all --from ~/all --server @3")
                             .assertSucceeded()
-                            .strip());
+                            .strip()
+                            .replaceFirst("(\\d+ min )?\\d+ s", "AGE"));
             operator.await("status @1,@2,@3", 0);
             cluster.kill(2);
             operator.assertValues(0, 4, group -> "saved");

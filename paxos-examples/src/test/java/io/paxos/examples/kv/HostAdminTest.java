@@ -77,17 +77,25 @@ class HostAdminTest {
             assertTrue(HttpAnswer.get(port, "/metrics")
                     .is(200, "paxos_leader{cluster=\"own\",group=\"2\",node=\"n1\"} 1.0"));
 
+            host.createGroupIfAbsent(100, TIMEOUT).join();
+            assertEquals(1, host.log(100).submitAndWait(new byte[0], TIMEOUT)[0]);
             String data = home.resolve("n1").toString();
             CommandRun.of("backup", "--data", data, "--to", backups, "--server", url, "--secret-file", secret)
                     .assertSucceeded();
             assertTrue(
-                    CommandRun.of("backup", "verify", backups).assertSucceeded().contains("holds all 2 groups"));
+                    CommandRun.of("backup", "verify", backups).assertSucceeded().contains("holds all 3 groups"));
+            Files.delete(Path.of(backups, "group-100-n1.backup"));
+            CommandRun.of("backup", "verify", backups).assertFailed(1, "lacks group 100 of 3");
+            Files.delete(Path.of(backups, "tenants-n1.list")); // as in a backup of release 0.6
+            CommandRun withoutList = CommandRun.of("backup", "verify", backups);
+            assertTrue(withoutList.assertSucceeded().contains("holds 2 groups"), withoutList::toString);
+            assertTrue(withoutList.toString().contains("has no list of tenants"), withoutList::toString);
             assertEquals(2, increment(host, 2));
             assertEquals(1, increment(host, 1));
 
             CommandRun.of("group", "restore", "2", "--from", backups, "--server", url)
                     .assertFailed(1, "--secret-file");
-            CommandRun.of(
+            String restored = CommandRun.of(
                             "group",
                             "restore",
                             "2",
@@ -99,6 +107,7 @@ class HostAdminTest {
                             "--secret-file",
                             secret)
                     .assertSucceeded();
+            assertTrue(restored.matches("(?s).*By the clock of n1, the backup is \\d.* s old.*"), restored);
             assertEquals(2, increment(host, 2));
             assertEquals(2, increment(host, 1));
         }

@@ -153,8 +153,9 @@ public final class DirectoryBackups {
 
     /** Creates the empty directory for a store, from which an application can see which state machine it needs. */
     private static RestoreReport finishRestore(Path target, RestoredSlots slots) throws IOException {
-        String name = SnapshotSource.fileOf(slots.firstNew() - 1);
-        try (SnapshotSource restored = SnapshotSource.open(new FileStorage(target), name)) {
+        var files = new FileStorage(target);
+        String name = SnapshotSource.fileOf(SnapshotSource.slotsIn(files).getFirst());
+        try (SnapshotSource restored = SnapshotSource.open(files, name)) {
             if (restored.meta().isArchive()) {
                 DirectoryProbes.storesIn(target).createDirectory(DirectoryTree.ROOT);
             }

@@ -16,7 +16,9 @@ import io.paxos.internal.host.backup.BackupCollection;
 import io.paxos.internal.host.backup.BackupCollection.GroupBackup;
 import io.paxos.internal.host.backup.BackupManifest;
 import io.paxos.internal.host.backup.HostBackupWriter;
+import io.paxos.internal.host.backup.TenantList;
 import io.paxos.internal.host.placement.GroupRecord;
+import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.runtime.HostFiles;
 import io.paxos.internal.journal.SurvivingLog;
 import io.paxos.internal.model.GroupName;
@@ -37,6 +39,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -62,6 +65,10 @@ public final class GroupBackups {
         BackupInfo copy(int group, Path file) throws IOException, InterruptedException;
     }
 
+    private interface TenantSource {
+        TenantList read() throws IOException;
+    }
+
     private record GroupWarnings(int group) implements BackupListener {
         @Override
         public void warning(String text) {
@@ -73,6 +80,7 @@ public final class GroupBackups {
     private final SortedSet<Integer> covered = new TreeSet<>();
     private final SortedMap<Integer, IOException> failures = new TreeMap<>();
     private final Map<Integer, NodeBackup> begun = new TreeMap<>();
+    private final Set<Integer> listedTenants = new TreeSet<>();
     private final Set<Integer> held = new TreeSet<>();
 
     /** Implements {@code PaxosHost.backup}. */
@@ -85,10 +93,11 @@ public final class GroupBackups {
         }
         var writer = new HostBackupWriter(target, runtime.configuration.cluster(), host.node());
         writer.prepare(runtime.configuration.directory());
+        TenantList tenants = TenantList.of(runtime.configuration.cluster(), currentPlacementOf(runtime));
         NavigableSet<Integer> own =
                 groupsOf(host).filter(group -> votes(host, group)).collect(Collectors.toCollection(TreeSet::new));
         try {
-            writeAll(writer, own, (group, file) -> {
+            writeAll(writer, own, () -> tenants, (group, file) -> {
                 if (!held.contains(group)) {
                     begin(host, own.tailSet(group));
                 }
@@ -104,6 +113,16 @@ public final class GroupBackups {
             held.forEach(runtime.core.dormant()::release);
         }
         return reportOf(groupsOf(host).toList());
+    }
+
+    /** Without a majority, no tenant can be created, so the host's own placement is the best available. */
+    private static Placement currentPlacementOf(HostRuntime<?> runtime) throws InterruptedException {
+        try {
+            var _ = runtime.placementNode().catchUp().get();
+        } catch (ExecutionException unconfirmed) {
+            new BackupListener() {}.warning("the list of tenants may be outdated: " + unconfirmed.getCause());
+        }
+        return runtime.placement();
     }
 
     private static Stream<Integer> groupsOf(RunningHost<?> host) {
@@ -181,7 +200,7 @@ public final class GroupBackups {
         HostFiles host = HostFiles.require(hostDirectory);
         var writer = new HostBackupWriter(target, host.cluster(), host.host());
         writer.prepare(hostDirectory);
-        writeAll(writer, host.groups(), (group, file) -> {
+        writeAll(writer, host.groups(), () -> SurvivingPlacement.tenantsOf(host), (group, file) -> {
             Path replica = Objects.requireNonNull(host.directoryOf(group));
             return DirectoryBackups.copy(replica, file, new GroupWarnings(group), options);
         });
@@ -191,14 +210,15 @@ public final class GroupBackups {
                         SurvivingLog.ownerOf(new FileStorage(any)).cluster())
                 .map(GroupName::hashSlotGroups)
                 .orElseThrow(() -> new IOException(any + " holds a cluster with one log, and no group"));
-        return reportOf(IntStream.rangeClosed(1, hashSlotGroups).boxed().toList());
+        return reportOf(Stream.concat(IntStream.rangeClosed(1, hashSlotGroups).boxed(), listedTenants.stream())
+                .toList());
     }
 
     /** Implements {@code Backup.verifyGroups}. */
     public BackupReport verify(Path directory) throws IOException {
         checkIo(Files.isDirectory(directory), directory + " is not a directory");
         BackupManifest manifest = BackupManifest.in(directory);
-        BackupCollection collection = BackupCollection.in(directory);
+        BackupCollection collection = BackupCollection.withTenantsIn(directory);
         List<GroupBackup> backups = new ArrayList<>();
         GroupBackup first = null;
         for (int group : collection.files().keySet()) {
@@ -215,11 +235,13 @@ public final class GroupBackups {
         BackupCollection.requireChildren(backups);
         if (manifest != null) {
             manifest.requireMatch(backups);
+        } else if (collection.tenants() == null) {
+            new BackupListener() {}.warning(BackupCollection.WITHOUT_LIST);
         }
         return reportOf(collection.missingGroups(first));
     }
 
-    private void writeAll(HostBackupWriter writer, Set<Integer> groups, GroupSource source)
+    private void writeAll(HostBackupWriter writer, Set<Integer> groups, TenantSource tenants, GroupSource source)
             throws IOException, InterruptedException {
         try {
             var _ = writer.writeAll(groups, new HostBackupWriter.GroupCopy() {
@@ -234,11 +256,21 @@ public final class GroupBackups {
                 }
 
                 @Override
+                public TenantList tenants() throws IOException {
+                    TenantList list = tenants.read();
+                    listedTenants.addAll(list.tenants());
+                    return list;
+                }
+
+                @Override
                 public void onFailure(int group, IOException failure) {
                     failures.put(group, failure);
                 }
             });
         } catch (IOException summary) {
+            if (failures.isEmpty()) {
+                throw summary;
+            }
             String reasons = failures.entrySet().stream()
                     .limit(REASONS_MAX)
                     .map(each -> ". Group " + each.getKey() + ": " + IoFailures.describe(each.getValue()))

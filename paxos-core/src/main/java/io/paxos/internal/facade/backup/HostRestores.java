@@ -17,6 +17,7 @@ import io.paxos.internal.facade.host.PlanSubmitter;
 import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.backup.BackupManifest;
 import io.paxos.internal.host.backup.RestoreSource;
+import io.paxos.internal.host.backup.TenantList;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Placement;
 import io.paxos.internal.host.runtime.HostFiles;
@@ -32,9 +33,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -81,12 +84,16 @@ public final class HostRestores {
             checkArgument(
                     !stoppedGroups().isEmpty(),
                     "no group is stopped; name one group, or start a new cluster with --restoring");
-            RestoreSource source = new RestoreSource(path);
+            RestoreSource source = fitting(() -> RestoreSource.ofAllGroups(path));
             checkArgument(!source.groups().isEmpty(), path + " is no directory with backups of groups");
-            BackupManifest manifest = manifestOf(source, listener);
+            BackupObserver observer = new ListenerObserver(listener);
+            BackupManifest manifest = fitting(() -> Optional.ofNullable(source.manifest(observer)))
+                    .orElse(null);
             Placement old = source.isHostDirectory() ? placementOfHost(path, timeout) : null;
             SortedMap<Integer, Integer> children =
-                    old == null ? childrenOf(source, listener) : SurvivingPlacement.childrenIn(old);
+                    old == null ? fitting(() -> source.children(observer)) : SurvivingPlacement.childrenIn(old);
+            TenantList tenants = manifest == null ? tenantsOf(source, old, observer) : null;
+            source.omitDeleted(tenants);
             List<Integer> created = createdGroups(source, listener, timeout);
             // Only a restore of all groups together shows one moment.
             if (created.isEmpty()
@@ -104,7 +111,9 @@ public final class HostRestores {
             }
             addChildren(children, timeout);
             if (manifest != null) {
-                addTenants(manifest, timeout);
+                addTenants(manifest.slots().keySet(), manifest.deletedGroups(), timeout);
+            } else if (tenants != null) {
+                addListedTenants(tenants, timeout);
             }
             // No other group may start yet, because it would deliver its messages to the wrong state.
             requireNoneCreated(created, new TreeMap<>());
@@ -189,27 +198,42 @@ public final class HostRestores {
         }
     }
 
-    private static SortedMap<Integer, Integer> childrenOf(RestoreSource source, BackupListener listener) {
+    /** Returns null for the directory of a host whose placement is unreadable. */
+    private @Nullable TenantList tenantsOf(RestoreSource source, @Nullable Placement old, BackupObserver observer) {
+        if (source.isHostDirectory()) {
+            return old == null ? null : TenantList.of(host.configuration.cluster(), old);
+        }
+        return fitting(() -> source.tenants(observer));
+    }
+
+    private interface SourceRead<T> {
+        T run() throws IOException;
+    }
+
+    /** Reads the source before any change. A failure then means that the source does not fit. */
+    private static <T> T fitting(SourceRead<T> read) {
         try {
-            return source.children(new ListenerObserver(listener));
+            return read.run();
         } catch (IOException unusable) {
             throw new IllegalArgumentException(IoFailures.describe(unusable), unusable);
         }
     }
 
-    private static @Nullable BackupManifest manifestOf(RestoreSource source, BackupListener listener) {
-        try {
-            return source.manifest(new ListenerObserver(listener));
-        } catch (IOException unusable) {
-            throw new IllegalArgumentException(IoFailures.describe(unusable), unusable);
-        }
+    /**
+     * A tenant without data in this source stays stopped, so that no service creates it empty. The operator can restore
+     * it from another source, or delete it. So this cluster may have deleted a tenant, or have one that a list omits.
+     */
+    private void addListedTenants(TenantList listed, Duration timeout) throws InterruptedException {
+        Set<Integer> groups = new TreeSet<>(listed.tenants());
+        groups.removeAll(host.placement().deletedGroups());
+        Set<Integer> deleted = new TreeSet<>(listed.deletedGroups());
+        deleted.removeAll(host.placement().groups().keySet());
+        addTenants(groups, deleted, timeout);
     }
 
     /** Lists all groups before the first one runs. Its messages would otherwise find their receiver missing. */
-    private void addTenants(BackupManifest manifest, Duration timeout) throws InterruptedException {
+    private void addTenants(Set<Integer> groups, Set<Integer> deleted, Duration timeout) throws InterruptedException {
         host.prepareToBlock();
-        Set<Integer> groups = manifest.slots().keySet();
-        Set<Integer> deleted = manifest.deletedGroups();
         while (!host.placement().groups().keySet().containsAll(groups)
                 || !host.placement().deletedGroups().containsAll(deleted)) {
             long revision = host.placement().revision();

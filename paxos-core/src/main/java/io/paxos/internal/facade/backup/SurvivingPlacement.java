@@ -2,13 +2,19 @@
 package io.paxos.internal.facade.backup;
 
 import io.paxos.BackupListener;
+import io.paxos.BackupOption;
+import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
 import io.paxos.internal.facade.host.HostDirectory;
 import io.paxos.internal.facade.host.PlacementStateMachine;
+import io.paxos.internal.host.backup.TenantList;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.placement.Placement;
+import io.paxos.internal.host.runtime.HostFiles;
+import io.paxos.internal.journal.SurvivingLog;
 import io.paxos.internal.node.runtime.WallClock;
 import io.paxos.internal.storage.DirectoryTree;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.internal.storage.FileTree;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -20,11 +26,21 @@ import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Reads the placement in the directory of a stopped host, which stays unchanged. */
-final class SurvivingPlacement {
+/** Reads the placement in the directory of a host, which stays unchanged. */
+public final class SurvivingPlacement {
     private static final String COPY = "copy";
+    private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(5);
 
     private SurvivingPlacement() {}
+
+    /** Returns the tenants that a running or stopped host has stored. */
+    public static TenantList tenantsOf(HostFiles host) throws IOException {
+        try {
+            return TenantList.of(host.cluster(), read(host.directory(), LOAD_TIMEOUT));
+        } catch (PaxosException failed) {
+            throw new IOException(host.placement() + " cannot be loaded: " + failed.getMessage(), failed);
+        }
+    }
 
     /** Returns the first hash slot of each group that a split has created, by group. */
     static SortedMap<Integer, Integer> childrenIn(Placement placement) {
@@ -42,6 +58,11 @@ final class SurvivingPlacement {
         Path source = HostDirectory.placementIn(hostDirectory);
         Path scratch = Files.createTempDirectory("paxos-placement");
         try {
+            if (SurvivingLog.isInUse(new FileStorage(source, false))) {
+                Path backup = scratch.resolve("backup");
+                var _ = DirectoryBackups.copy(source, backup, new BackupListener() {}, BackupOption.ALLOW_STALE);
+                source = backup;
+            }
             ClusterId cluster = new ClusterId(scratch.getFileName().toString());
             NodeId only = new NodeId(1);
             var _ = DirectoryBackups.restoreAt(

@@ -24,14 +24,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The backups of groups in a directory and its direct subdirectories. Each host writes its own file for a group, so the
  * hosts can share a directory. Next to a manifest, only the files that it lists count.
  *
  * @param files the files by group, as their names state it
+ * @param tenants null unless {@link #withTenantsIn} has found a list
  */
-public record BackupCollection(SortedMap<Integer, List<Path>> files) {
+public record BackupCollection(
+        SortedMap<Integer, List<Path>> files, @Nullable TenantList tenants) {
+    /** What a check reports if it has found neither a manifest nor a {@link TenantList}. */
+    public static final String WITHOUT_LIST = "The backup has no list of tenants, because a release before 0.7 wrote it"
+            + " or the files tenants-*.list were not copied. Check yourself that each tenant's group has a file";
+
     private static final Pattern FILE_NAME = Pattern.compile("group-([1-9]\\d{0,6})-n\\d+\\.backup");
 
     /**
@@ -55,14 +62,11 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
     public static BackupCollection in(Path directory) throws IOException {
         SortedMap<Integer, List<Path>> files = new TreeMap<>();
         BackupManifest manifest = BackupManifest.readIfIntact(directory);
-        for (Path entry : entriesOf(directory)) {
-            boolean isSearched = Files.isDirectory(entry) && (manifest == null || Files.isReadable(entry));
-            for (Path file : isSearched ? entriesOf(entry) : List.of(entry)) {
-                Matcher name = FILE_NAME.matcher(String.valueOf(file.getFileName()));
-                if (name.matches()) {
-                    files.computeIfAbsent(Integer.valueOf(name.group(1)), group -> new ArrayList<>())
-                            .add(file);
-                }
+        for (Path file : filesIn(directory, manifest != null)) {
+            Matcher name = FILE_NAME.matcher(String.valueOf(file.getFileName()));
+            if (name.matches()) {
+                files.computeIfAbsent(Integer.valueOf(name.group(1)), group -> new ArrayList<>())
+                        .add(file);
             }
         }
         if (manifest != null) {
@@ -70,7 +74,30 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
             manifest.slots()
                     .forEach((group, slot) -> files.computeIfPresent(group, (key, all) -> listed(all, group, slot)));
         }
-        return new BackupCollection(files);
+        return new BackupCollection(files, null);
+    }
+
+    /**
+     * Like {@link #in}, and reads the lists of tenants. Omits the files that deleted groups have left. A manifest
+     * replaces those lists.
+     */
+    public static BackupCollection withTenantsIn(Path directory) throws IOException {
+        SortedMap<Integer, List<Path>> files = in(directory).files;
+        TenantList tenants =
+                BackupManifest.readIfIntact(directory) == null ? TenantList.mergeAll(filesIn(directory, false)) : null;
+        if (tenants != null) {
+            files.keySet().removeAll(tenants.deletedGroups());
+        }
+        return new BackupCollection(files, tenants);
+    }
+
+    private static List<Path> filesIn(Path directory, boolean skipsUnreadable) throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Path entry : entriesOf(directory)) {
+            boolean isSearched = Files.isDirectory(entry) && (!skipsUnreadable || Files.isReadable(entry));
+            files.addAll(isSearched ? entriesOf(entry) : List.of(entry));
+        }
+        return files;
     }
 
     /**
@@ -139,12 +166,25 @@ public record BackupCollection(SortedMap<Integer, List<Path>> files) {
         }
     }
 
-    /** Returns the groups that share the keys of a backup's cluster, and have no file here. */
-    public List<Integer> missingGroups(GroupBackup any) {
-        return IntStream.rangeClosed(1, any.name.hashSlotGroups())
-                .boxed()
+    /**
+     * Returns the first groups of a backup's cluster, and its listed tenants, that have no file here.
+     *
+     * @throws IOException if the list belongs to another cluster
+     */
+    public List<Integer> missingGroups(GroupBackup any) throws IOException {
+        requireListOf(any);
+        return Stream.concat(
+                        IntStream.rangeClosed(1, any.name.hashSlotGroups()).boxed(),
+                        tenants == null ? Stream.empty() : tenants.tenants().stream())
                 .filter(group -> !files.containsKey(group))
                 .toList();
+    }
+
+    void requireListOf(GroupBackup any) throws IOException {
+        if (tenants != null && !tenants.cluster().equals(any.name.cluster())) {
+            throw new IOException("the directory mixes clusters: " + any.file + " holds " + any.name + ", but the list"
+                    + " of tenants belongs to " + tenants.cluster());
+        }
     }
 
     /**

@@ -3,12 +3,8 @@ package io.paxos.internal.host.backup;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.internal.base.AllowedRange;
-import io.paxos.internal.host.placement.PlacementSettings;
 import io.paxos.internal.model.CommitTimes;
-import io.paxos.internal.storage.Crc32c;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +32,6 @@ public record BackupManifest(Instant time, SortedMap<Integer, Long> slots, Sorte
     static final String UNFINISHED_FILE_NAME = FILE_NAME + ".new";
 
     private static final String FIRST_LINE = "paxos consistent backup 1";
-    private static final int BYTES_MAX = 32 << 20;
 
     /**
      * Returns null if the directory holds no consistent backup.
@@ -68,7 +63,9 @@ public record BackupManifest(Instant time, SortedMap<Integer, Long> slots, Sorte
     /** Returns null if the directory has no manifest, or a damaged one. */
     static @Nullable BackupManifest readIfIntact(Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
-        return Files.isRegularFile(file) && Files.size(file) <= BYTES_MAX ? decode(Files.readAllBytes(file)) : null;
+        return Files.isRegularFile(file) && Files.size(file) <= CheckedText.BYTES_MAX
+                ? decode(Files.readAllBytes(file))
+                : null;
     }
 
     /** Call it only for a directory without a manifest. A copy of a complete backup can have both files. */
@@ -83,14 +80,12 @@ public record BackupManifest(Instant time, SortedMap<Integer, Long> slots, Sorte
         StringBuilder text = new StringBuilder(FIRST_LINE + "\ntime " + time + "\n");
         slots.forEach((group, slot) -> text.append("group " + group + " slot " + slot + "\n"));
         deletedGroups.forEach(group -> text.append("deleted " + group + "\n"));
-        byte[] lines = text.toString().getBytes(StandardCharsets.US_ASCII);
-        String checksum = Integer.toHexString(Crc32c.of(ByteBuffer.wrap(lines), 0, lines.length));
-        return text.append("crc32c " + checksum + "\n").toString().getBytes(StandardCharsets.US_ASCII);
+        return CheckedText.seal(text.toString());
     }
 
-    /** Returns null unless {@link #encode} has produced the bytes, apart from what {@link #textOf} forgives. */
+    /** Returns null unless {@link #encode} has produced the bytes, apart from what {@link CheckedText} forgives. */
     static @Nullable BackupManifest decode(byte[] bytes) {
-        String text = textOf(bytes);
+        String text = CheckedText.textOf(bytes);
         Instant time = Instant.EPOCH;
         SortedMap<Integer, Long> slots = new TreeMap<>();
         SortedSet<Integer> deleted = new TreeSet<>();
@@ -100,9 +95,9 @@ public record BackupManifest(Instant time, SortedMap<Integer, Long> slots, Sorte
                 if (words.length == 2 && words[0].equals("time")) {
                     time = CommitTimes.toInstant(CommitTimes.toMicros(Instant.parse(words[1])));
                 } else if (words.length == 4 && words[0].equals("group")) {
-                    slots.put(groupOf(words[1]), Long.parseLong(words[3]));
+                    slots.put(CheckedText.groupOf(words[1]), Long.parseLong(words[3]));
                 } else if (words.length == 2 && words[0].equals("deleted")) {
-                    deleted.add(groupOf(words[1]));
+                    deleted.add(CheckedText.groupOf(words[1]));
                 }
             }
         } catch (IllegalArgumentException | DateTimeException malformed) {
@@ -110,18 +105,6 @@ public record BackupManifest(Instant time, SortedMap<Integer, Long> slots, Sorte
         }
         var manifest = new BackupManifest(time, slots, deleted);
         return text.equals(new String(manifest.encode(), StandardCharsets.US_ASCII)) ? manifest : null;
-    }
-
-    /** A transfer as text may add a byte order mark, and change the line ends, including the last one. */
-    static String textOf(byte[] bytes) {
-        String text = new String(bytes, StandardCharsets.UTF_8);
-        return text.substring(text.startsWith("\uFEFF") ? 1 : 0)
-                        .replace("\r\n", "\n")
-                        .stripTrailing() + "\n";
-    }
-
-    private static int groupOf(String word) {
-        return (int) AllowedRange.require("group", Integer.parseInt(word), 1, PlacementSettings.GROUP_NUMBER_MAX);
     }
 
     /** Throws unless these are exactly the backups that the manifest lists. */

@@ -4,6 +4,7 @@ package io.paxos.internal.host.backup;
 import io.paxos.internal.model.GroupName;
 import io.paxos.internal.node.backup.BackupFile;
 import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.storage.IoFailures;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import java.io.IOException;
@@ -24,6 +25,9 @@ public record HostBackupWriter(Path target, ClusterId cluster, NodeId host) {
     public interface GroupCopy {
         /** Returns false if the group is skipped, because it does not vote on this host. */
         boolean write(int group, Path file) throws IOException, InterruptedException;
+
+        /** Returns the tenants of the whole cluster. */
+        TenantList tenants() throws IOException, InterruptedException;
 
         /** Reports that {@link #write} has thrown. An exception ends the whole backup. */
         void onFailure(int group, IOException failure) throws IOException;
@@ -77,11 +81,18 @@ public record HostBackupWriter(Path target, ClusterId cluster, NodeId host) {
     }
 
     /**
-     * Writes the groups, which are in ascending order. Returns the number of the written files.
+     * Writes the list of tenants, and then the groups, which are in ascending order. Returns the number of the written
+     * backups. The list comes first, so that a check notices an interrupted backup.
      *
-     * @throws IOException after the last group, if any has failed
+     * @throws IOException after the last group, if any file has failed
      */
     public int writeAll(Collection<Integer> groups, GroupCopy copy) throws IOException, InterruptedException {
+        IOException listFailure = null;
+        try {
+            copy.tenants().writeInto(target, host);
+        } catch (IOException failure) {
+            listFailure = failure;
+        }
         List<Integer> failed = new ArrayList<>();
         int written = 0;
         for (int group : groups) {
@@ -94,6 +105,11 @@ public record HostBackupWriter(Path target, ClusterId cluster, NodeId host) {
         }
         if (!failed.isEmpty()) {
             throw new IOException("wrote " + written + " backups, but none of " + BackupCollection.describe(failed));
+        }
+        if (listFailure != null) {
+            throw new IOException(
+                    "wrote " + written + " backups, but no list of tenants: " + IoFailures.describe(listFailure),
+                    listFailure);
         }
         return written;
     }

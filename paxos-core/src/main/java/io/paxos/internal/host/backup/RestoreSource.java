@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,25 @@ public final class RestoreSource {
     private final Map<Integer, BackupCollection.GroupBackup> verified = new HashMap<>();
 
     private BackupFile.@Nullable Intact verifiedFile;
+
+    private @Nullable TenantList listed;
+
+    /** Returns the source for a restore of all groups. It lacks the groups that its lists of tenants call deleted. */
+    public static RestoreSource ofAllGroups(Path path) throws IOException {
+        RestoreSource source = new RestoreSource(path);
+        if (source.isCollection) {
+            source.listed = BackupCollection.withTenantsIn(path).tenants();
+            source.omitDeleted(source.listed);
+        }
+        return source;
+    }
+
+    /** Ignores the data that deleted groups have left. */
+    public void omitDeleted(@Nullable TenantList tenants) {
+        if (tenants != null) {
+            candidates.keySet().removeAll(tenants.deletedGroups());
+        }
+    }
 
     public RestoreSource(Path path) throws IOException {
         this.path = path;
@@ -88,6 +109,26 @@ public final class RestoreSource {
         }
         BackupCollection.requireChildren(backups);
         return starts;
+    }
+
+    /** Returns the tenants that a collection lists, or has files of. It must have a file. */
+    public TenantList tenants(BackupObserver observer) throws IOException {
+        BackupCollection.GroupBackup any = newestOf(candidates.firstKey(), observer);
+        new BackupCollection(candidates, listed).requireListOf(any);
+        SortedSet<Integer> withFile = new TreeSet<>();
+        for (int group : groups()) {
+            if (newestOf(group, observer).hashSlots().count() == 0) {
+                withFile.add(group);
+            }
+        }
+        if (listed != null) {
+            return listed.with(withFile, List.of());
+        }
+        if (!withFile.isEmpty()) {
+            observer.warning("the backup has no list of tenants, so each file of a tenant is restored. Delete the"
+                    + " groups again that the old cluster had deleted");
+        }
+        return new TenantList(any.name().cluster(), withFile, new TreeSet<>());
     }
 
     /** Returns the manifest of a consistent backup, after a check of its files. Returns null for any other source. */
@@ -169,7 +210,7 @@ public final class RestoreSource {
     private BackupCollection.GroupBackup newestOf(int group, BackupObserver observer) throws IOException {
         BackupCollection.GroupBackup backup = verified.get(group);
         if (backup == null) {
-            backup = new BackupCollection(candidates).newestOf(group, observer);
+            backup = new BackupCollection(candidates, null).newestOf(group, observer);
             verified.put(group, backup);
         }
         return backup;

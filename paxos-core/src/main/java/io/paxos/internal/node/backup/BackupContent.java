@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class BackupContent implements Closeable {
     private final Storage storage;
     private final @Nullable SnapshotSource snapshot;
+    private final @Nullable SurvivingLog plainLog;
     private final LogSpool spool;
     private final long lastSlotMax;
     private final SourceFailures failures;
@@ -36,10 +38,15 @@ final class BackupContent implements Closeable {
     private @Nullable SurvivingLog log;
     private long newestSnapshotSlot;
 
-    /** Takes ownership of the snapshot and the spool. Reads no slot after the given one. */
+    /**
+     * Takes ownership of the snapshot and the spool. Reads no slot after the given one.
+     *
+     * @param plainLog for a {@link PlainLog}, the reading for which the snapshot was selected; otherwise null
+     */
     BackupContent(
             Storage storage,
             @Nullable SnapshotSource snapshot,
+            @Nullable SurvivingLog plainLog,
             LogSpool spool,
             long lastSlotMax,
             SourceFailures failures) {
@@ -47,6 +54,7 @@ final class BackupContent implements Closeable {
         this.lastSlotMax = lastSlotMax;
         this.storage = storage;
         this.snapshot = snapshot;
+        this.plainLog = plainLog;
         this.spool = spool;
     }
 
@@ -54,13 +62,22 @@ final class BackupContent implements Closeable {
     void readLog(long newestSnapshotSlot) throws IOException {
         this.newestSnapshotSlot = newestSnapshotSlot;
         try {
-            log = new SurvivingLog(storage, bytes -> {});
+            log = plainLog != null ? plainLog : new SurvivingLog(storage, bytes -> {});
         } catch (IOException unreadable) {
             damage.add(IoFailures.describe(unreadable));
             return;
         }
         addChosenValues(log);
         damage.addAll(log.damage());
+        Optional.ofNullable(lostEntries()).ifPresent(damage::add);
+    }
+
+    /** Describes the retained entries of a plain log that precede the snapshot. Returns null if there are none. */
+    @Nullable
+    String lostEntries() {
+        return plainLog != null && snapshotSlot() > plainLog.floor()
+                ? PlainLog.describeLoss(plainLog, snapshotSlot())
+                : null;
     }
 
     private void addChosenValues(SurvivingLog source) throws IOException {
@@ -166,7 +183,7 @@ final class BackupContent implements Closeable {
                 state.membership(),
                 lastSlot(),
                 state.agreedTimeMillis(),
-                state.chain(),
+                plainLog == null ? state.chain() : SnapshotMeta.PLAIN_LOG_CHAIN,
                 state.pending(),
                 owner.cluster(),
                 state.stateSlot(),

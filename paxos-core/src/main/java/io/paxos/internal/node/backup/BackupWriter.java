@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one backup of a node. A backup is the newest intact snapshot and the chosen log after it,
- * under a header that names the cluster.
+ * under a header that names the cluster. That of a {@link PlainLog} begins at the oldest snapshot instead.
  *
  * <p>A node records its commit index shortly after it acknowledges a command. So the log of a running node is read
  * again, until every slot that it held at the first reading is known as chosen.
@@ -57,6 +57,8 @@ public final class BackupWriter {
 
     /** The slot at which the backup must end, or {@code Long.MAX_VALUE} for the end of the log. */
     private long lastSlotMax = Long.MAX_VALUE;
+
+    private boolean isPlainLog;
 
     private interface CopyAttempt {
         SnapshotId run(BackupContent content, SnapshotMeta header) throws IOException;
@@ -126,10 +128,15 @@ public final class BackupWriter {
     private SnapshotId copyNewest(@Nullable Path spoolDirectory, CopyAttempt attempt) throws IOException {
         requireState(SurvivingLog.ownerOf(storage), storage); // also throws if this is no node's directory
         var failures = new SourceFailures(storage, observer);
+        isPlainLog = PlainLog.isIn(storage);
         while (true) {
             try (BackupContent content = readUntilCurrent(spoolDirectory, failures)) {
                 DivergenceMarker.requireAbsent(storage);
                 String shortfall = checkCompleteness(content);
+                String lostEntries = content.lostEntries();
+                if (lostEntries != null && isDamageCertain) { // Otherwise the running node has just trimmed them.
+                    shortfall = warnOrRefuse(shortfall == null ? lostEntries : lostEntries + ", and " + shortfall);
+                }
                 SnapshotId id;
                 try {
                     id = attempt.run(content, content.headerFor(SurvivingLog.ownerOf(storage), epochMillis));
@@ -150,10 +157,9 @@ public final class BackupWriter {
     private BackupContent readUntilCurrent(@Nullable Path spoolDirectory, SourceFailures failures) throws IOException {
         List<String> earlierDamage = List.of();
         for (int reading = 1; ; reading++) {
-            BackupContent content = open(spoolDirectory, failures);
+            BackupContent content = read(spoolDirectory, failures);
             boolean isFinal = false;
             try {
-                content.readLog(damagedSnapshots.stream().reduce(content.snapshotSlot(), Math::max));
                 if (wantedSlot < 0 && content.isLogReadable()) {
                     wantedSlot = content.highestSlot();
                 }
@@ -179,21 +185,42 @@ public final class BackupWriter {
         }
     }
 
+    /** A running node can trim the start of a plain log during the reading, which then begins again. */
+    private BackupContent read(@Nullable Path spoolDirectory, SourceFailures failures) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            BackupContent content = null;
+            try {
+                long newestSlot = isPlainLog ? newestOf(usableSnapshots()) : 0;
+                content = open(spoolDirectory, failures);
+                content.readLog(
+                        damagedSnapshots.stream().reduce(Math.max(newestSlot, content.snapshotSlot()), Math::max));
+                return content;
+            } catch (IOException | RuntimeException failed) {
+                if (content != null) {
+                    content.close();
+                }
+                if (!isPlainLog || attempt == READINGS_MAX || !SurvivingLog.isInUse(storage)) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
     /** Lists the directory for each attempt, because a running node replaces its snapshots. */
     private BackupContent open(@Nullable Path spoolDirectory, SourceFailures failures) throws IOException {
+        SurvivingLog plainLog = isPlainLog ? new SurvivingLog(storage, bytes -> {}) : null;
         while (true) {
-            long slot = SnapshotSource.slotsIn(storage).stream()
-                    .filter(each -> each <= lastSlotMax && !damagedSnapshots.contains(each))
-                    .findFirst()
-                    .orElse(0L);
+            List<Long> usable = usableSnapshots();
+            List<Long> starts = plainLog == null ? List.of() : PlainLog.startsOf(plainLog, usable);
+            long slot = starts.isEmpty() ? newestOf(usable) : starts.getFirst();
             try {
                 SnapshotSource snapshot = slot == 0 ? null : SnapshotSource.open(storage, SnapshotSource.fileOf(slot));
                 if (snapshot != null && snapshot.meta().slot() != slot) {
                     snapshot.close();
                     damagedSnapshots.add(slot);
                 } else {
-                    return new BackupContent(
-                            storage, snapshot, new LogSpool(slot, spoolDirectory), lastSlotMax, failures);
+                    var spool = new LogSpool(slot, spoolDirectory);
+                    return new BackupContent(storage, snapshot, plainLog, spool, lastSlotMax, failures);
                 }
             } catch (SnapshotException failed) {
                 if (!(failed.getCause() instanceof NoSuchFileException)
@@ -202,6 +229,17 @@ public final class BackupWriter {
                 }
             }
         }
+    }
+
+    /** Returns their slots, newest first. */
+    private List<Long> usableSnapshots() throws IOException {
+        return SnapshotSource.slotsIn(storage).stream()
+                .filter(slot -> slot <= lastSlotMax && !damagedSnapshots.contains(slot))
+                .toList();
+    }
+
+    private static long newestOf(List<Long> snapshots) {
+        return snapshots.isEmpty() ? 0 : snapshots.getFirst();
     }
 
     private void skipIfDamaged(long slot, SnapshotException failed) throws SnapshotException {

@@ -6,7 +6,7 @@ import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.Value;
 import io.paxos.internal.snapshot.LogGap;
-import io.paxos.internal.snapshot.SnapshotCopy;
+import io.paxos.internal.snapshot.SnapshotSource.LogTarget;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * Copies a survivor's log into a restored snapshot, up to the first missing slot. If no value is known as chosen in a
+ * Copies a survivor's log for a restore, up to the first missing slot. If no value is known as chosen in a
  * slot, it copies the survivor's vote. That slot and all later ones are <em>uncertain</em>.
  *
  * <p>A vote is <em>stale</em> if the survivor knows a higher ballot. The later leader may have replaced the value,
@@ -30,7 +30,7 @@ import java.util.function.LongConsumer;
  */
 final class LogCopy {
     private final SurvivingLog log;
-    private final SnapshotCopy copy;
+    private final LogTarget target;
     private final OldTimes times;
     private final SourceFailures failures;
     private final FailureScan failureScan;
@@ -51,14 +51,14 @@ final class LogCopy {
     /** @param state the state that the copy already holds */
     LogCopy(
             SurvivingLog log,
-            SnapshotCopy copy,
+            LogTarget target,
             OldState state,
             OldTimes times,
             SourceFailures failures,
             FailureScan failureScan,
             BackupObserver observer) {
         this.log = log;
-        this.copy = copy;
+        this.target = target;
         this.times = times;
         this.failures = failures;
         this.failureScan = failureScan;
@@ -73,7 +73,7 @@ final class LogCopy {
         RestoredSlots first = copyPartAfter(last, firstNewSlot, progress);
         NavigableMap<Long, RestoredSlots> afterGaps = new TreeMap<>();
         for (long next = nextPart(); next > 0; next = nextPart()) {
-            copy.appendSlot(next - 1, new LogGap(log.highestSlot()).encode());
+            target.append(next - 1, new LogGap(log.highestSlot()).encode());
             afterGaps.put(next - 1, copyPartAfter(next - 1, firstNewSlot, progress));
         }
         reportRemovedTime();
@@ -126,7 +126,7 @@ final class LogCopy {
     private void append(Proposal original, Value restored) throws IOException {
         Proposal entry = failures.annotate(new Proposal(original.slot(), original.ballot(), restored));
         failureScan.onEntry(entry);
-        copy.appendSlot(entry.slot(), entry.value());
+        target.append(entry.slot(), entry.value());
         times.onLogEntry(restored);
         highestCopied = Ballot.max(highestCopied, original.ballot());
         bytes += restored.length();

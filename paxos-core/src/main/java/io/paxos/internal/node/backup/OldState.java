@@ -52,6 +52,23 @@ record OldState(
                 });
     }
 
+    /** Takes the backup of a {@link PlainLog} without its retained entries, which begin at that slot. */
+    static OldState beforeEntries(SnapshotSource backup, long firstEntrySlot) {
+        SnapshotMeta meta = backup.meta();
+        return new OldState(
+                meta.slot(),
+                meta.stateSlot(),
+                meta.agreedTimeMillis(),
+                backup.bytes(),
+                meta.storeFounding(),
+                false,
+                (copy, times, failure, progress) -> {
+                    backup.copyStateTo(copy);
+                    backup.copyLog(1, firstEntrySlot - 1, copy::appendSlot, bytes -> {});
+                    times.read(backup, entry -> {});
+                });
+    }
+
     /**
      * Takes the files of a store as they are. Only its state machine can read the store's slot, so the restore copies
      * all log after the floor. The new node skips the slots that the store includes.

@@ -8,6 +8,7 @@ import io.paxos.internal.snapshot.SnapshotCopy;
 import io.paxos.internal.storage.FileStatus;
 import io.paxos.internal.storage.Storage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -55,6 +56,9 @@ final class RestoreTiming {
     /** @param epochMillis the date of the backup, or 0 */
     void useBackupDate(long epochMillis) {
         backupMicros = TimeUnit.MILLISECONDS.toMicros(epochMillis);
+        if (epochMillis != 0) {
+            observer.backupAge(Duration.ofMillis(nowMicros / 1_000 - epochMillis));
+        }
     }
 
     /** Finds the last write to a survivor's directory. */
@@ -74,7 +78,7 @@ final class RestoreTiming {
      */
     void append(OldTimes old, boolean hidesCommitTime, SnapshotCopy copy, long firstSlot) throws IOException {
         long commitMicros = old.commitMicros();
-        long limitMicros = Math.max(nowMicros, clusterMicros) + LEAD_MICROS_MAX;
+        long limitMicros = limitMicros();
         boolean isAhead = commitMicros > limitMicros;
         boolean mayBeAhead = commitMicros == 0 && hidesCommitTime && (!isGroup || backupMicros > limitMicros);
         if (resetsCommitTime && (isAhead || mayBeAhead)) {
@@ -100,6 +104,15 @@ final class RestoreTiming {
             copy.appendSlot(
                     firstSlot + 2, Batch.noOp(old.agreedMillis() + ageMillis).encode());
         }
+    }
+
+    /** Returns the time of day for a batch that is applied after the entries of {@link #append}. */
+    long afterReset(long timestampMicros) {
+        return resetsCommitTime && timestampMicros > limitMicros() ? Math.max(1, nowMicros) : timestampMicros;
+    }
+
+    private long limitMicros() {
+        return Math.max(nowMicros, clusterMicros) + LEAD_MICROS_MAX;
     }
 
     /** Copy tools can give files any date. So those dates count only together with a commit time. */

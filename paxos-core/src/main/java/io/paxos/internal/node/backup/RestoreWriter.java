@@ -6,6 +6,7 @@ import static io.paxos.internal.base.Checks.checkIo;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.journal.InspectedJournal;
 import io.paxos.internal.journal.JournalException;
+import io.paxos.internal.journal.PlainLogMarker;
 import io.paxos.internal.journal.RestoreDirectory;
 import io.paxos.internal.journal.SurvivingLog;
 import io.paxos.internal.model.Batch;
@@ -19,6 +20,7 @@ import io.paxos.internal.snapshot.SnapshotCopy;
 import io.paxos.internal.snapshot.SnapshotException;
 import io.paxos.internal.snapshot.SnapshotMeta;
 import io.paxos.internal.snapshot.SnapshotSource;
+import io.paxos.internal.snapshot.SnapshotSource.LogTarget;
 import io.paxos.internal.snapshot.SnapshotStore;
 import io.paxos.internal.snapshot.StoreArchive;
 import io.paxos.internal.storage.DirectoryTree;
@@ -47,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The old commands must keep their positions. Suppose one command acquires a lock, and a later one releases it with
  * the first one's position as a fencing token. At other positions the release would fail, although it was acknowledged.
+ * A {@link PlainLog} has no such state, and its entries must stay readable, so they become {@link MovedEntries}.
  */
 public final class RestoreWriter {
     /**
@@ -54,6 +57,11 @@ public final class RestoreWriter {
      * months.
      */
     static final long FALLBACK_GAP_SLOTS = 1L << 40;
+
+    /** Passes on the retained entries of a plain log's backup. */
+    private interface BackupEntries {
+        void accept(LogTarget target) throws IOException;
+    }
 
     private final Storage target;
     private final ClusterId cluster;
@@ -67,6 +75,8 @@ public final class RestoreWriter {
     private boolean refusesEmptyLog;
     private boolean skipsFailedCommands;
     private boolean skipsIfSourceHasFailed;
+    private boolean isPlainLog;
+    private BackupEntries backupEntries = entries -> {};
     private SourceFailures failures = new SourceFailures();
     private Consumer<byte[]> tableCheck = tables -> {};
 
@@ -110,11 +120,14 @@ public final class RestoreWriter {
             checkOldName(oldCluster);
         }
         timing.useBackupDate(backup.meta().backupEpochMillis());
-        return write(
-                membershipsOf(backup.meta()),
-                OldState.of(backup),
-                null,
-                bytes -> observer.progress(bytes, backup.bytes()));
+        LongConsumer progress = bytes -> observer.progress(bytes, backup.bytes());
+        isPlainLog = backup.meta().chain() == SnapshotMeta.PLAIN_LOG_CHAIN && range == null;
+        if (!isPlainLog) {
+            return write(membershipsOf(backup.meta()), OldState.of(backup), null, progress);
+        }
+        long first = PlainLog.firstEntrySlotOf(backup);
+        backupEntries = moved -> backup.copyLog(first, backup.meta().slot(), moved, progress);
+        return write(membershipsOf(backup.meta()), OldState.beforeEntries(backup, first), null, progress);
     }
 
     /**
@@ -138,13 +151,21 @@ public final class RestoreWriter {
         long total = 2 * logBytes + stateBytes; // the log is verified, and then copied
         SurvivingLog log = new SurvivingLog(source, bytes -> observer.progress(bytes, total));
         LongConsumer progress = bytes -> observer.progress(Math.min(logBytes + bytes, total), total);
-        for (long slot : snapshots) {
+        isPlainLog = stores == null && range == null && PlainLog.isIn(source);
+        for (long slot : isPlainLog ? PlainLog.startsOf(log, snapshots) : snapshots) {
+            if (slot == 0) {
+                break;
+            }
             if (stores != null && slot <= log.knownChosen()) {
                 break; // only a snapshot that the node has not installed yet can be newer than its store and log
             }
             try (SnapshotSource snapshot = SnapshotSource.open(source, SnapshotSource.fileOf(slot))) {
                 BackupWriter.requireSameCluster(snapshot.meta(), oldFounding, source);
-                return write(membershipsOf(snapshot.meta()), OldState.of(snapshot), log, progress);
+                RestoredSlots slots = write(membershipsOf(snapshot.meta()), OldState.of(snapshot), log, progress);
+                if (isPlainLog && slot > log.floor()) {
+                    observer.warning(PlainLog.describeLoss(log, slot) + "; another survivor may have them");
+                }
+                return slots;
             } catch (SnapshotException failed) {
                 if (failed.kind() != SnapshotException.Kind.DAMAGED) {
                     throw failed;
@@ -307,17 +328,26 @@ public final class RestoreWriter {
                 0,
                 state.storeFounding());
         try (RestoreDirectory directory = RestoreDirectory.begin(target)) {
+            directory.beginLog(cluster, new Founding(foundingId, membership), floor);
+            PlainLogMarker.update(target, isPlainLog);
+            timing.keepsAgreedTime |= isPlainLog; // A jump would let logRetainedAge delete the restored entries.
             var failure = new FailureScan();
-            RestoredSlots slots = writeSnapshot(meta, state, log, failure, progress);
+            RestoredSlots slots = writeSnapshot(meta, state, log, failure, directory, progress);
             boolean knowsMembers = !state.isStore() || state.slot() == 0; // Only a store knows those of a trimmed log.
-            permitSkips(failure, knowsMembers && failure.isAppliedNowhere(old), floor);
-            directory.complete(cluster, new Founding(foundingId, membership), floor);
-            return slots;
+            if (!isPlainLog) {
+                permitSkips(failure, knowsMembers && failure.isAppliedNowhere(old), floor);
+            }
+            return slots.continuedAt(directory.complete() + 1);
         }
     }
 
     private RestoredSlots writeSnapshot(
-            SnapshotMeta meta, OldState state, @Nullable SurvivingLog log, FailureScan failure, LongConsumer progress)
+            SnapshotMeta meta,
+            OldState state,
+            @Nullable SurvivingLog log,
+            FailureScan failure,
+            RestoreDirectory directory,
+            LongConsumer progress)
             throws IOException {
         long floor = meta.slot();
         String name = SnapshotSource.fileOf(floor);
@@ -326,8 +356,10 @@ public final class RestoreWriter {
             OldTimes times = new OldTimes(tableCheck);
             state.content().copyTo(copy, times, failure, progress);
             RestoredSlots slots = new RestoredSlots(state.slot(), state.slot(), state.slot(), floor + 1);
+            LogTarget entries = isPlainLog ? new MovedEntries(directory, timing) : copy::appendSlot;
+            backupEntries.accept(entries);
             if (log != null) {
-                slots = new LogCopy(log, copy, state, times, failures, failure, observer)
+                slots = new LogCopy(log, entries, state, times, failures, failure, observer)
                         .run(floor + 1, bytes -> progress.accept(state.bytes() + bytes));
                 checkLog(log, slots);
             }

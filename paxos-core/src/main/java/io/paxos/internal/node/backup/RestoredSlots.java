@@ -13,7 +13,7 @@ import java.util.NavigableMap;
  * @param certain up to this slot, all values are known as chosen
  * @param current up to this slot, no value is a stale vote. See {@link LogCopy}
  * @param last the last copied slot
- * @param firstNew the first slot that the new cluster uses
+ * @param firstNew the first slot for new commands
  * @param afterGaps the further parts of a survivor's log, by the missing slot before each. A part counts only if the
  *     survivor's store includes that slot
  */
@@ -36,6 +36,10 @@ public record RestoredSlots(
         RestoredSlots part = afterGap == null ? this : afterGap.getValue();
         return new RestoredSlots(
                 Math.max(part.certain, slot), Math.max(part.current, slot), Math.max(part.last, slot), firstNew);
+    }
+
+    RestoredSlots continuedAt(long slot) {
+        return new RestoredSlots(certain, current, last, slot, afterGaps);
     }
 
     /** Returns the last slot in the file, which may follow a gap. */

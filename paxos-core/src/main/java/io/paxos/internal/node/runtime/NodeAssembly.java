@@ -3,6 +3,7 @@ package io.paxos.internal.node.runtime;
 
 import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.health.MonitoredTask;
+import io.paxos.internal.journal.PlainLogMarker;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.Founding;
 import io.paxos.internal.node.apply.InFlightGuard;
@@ -92,6 +93,8 @@ final class NodeAssembly {
         this.settings = components.settings();
         this.recovered = components.journal().recovered();
         this.node = components.name();
+        PlainLogMarker.update(
+                components.directory(), settings.options().retention().isLogTheState());
         NodeEnvironment environment = components.environment();
         long tickMillis = settings.options().timing().tickMillis();
         this.instruments = new NodeInstruments(

@@ -49,7 +49,7 @@ final class BackupManifestFuzzTest {
     void bytesAreDecodedOrRefused(byte[] bytes) {
         BackupManifest manifest = BackupManifest.decode(bytes);
         if (manifest != null) {
-            assertEquals(BackupManifest.textOf(bytes), new String(manifest.encode(), US_ASCII));
+            assertEquals(CheckedText.textOf(bytes), new String(manifest.encode(), US_ASCII));
         }
     }
 }

@@ -7,6 +7,7 @@ import io.paxos.GroupLayout;
 import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.RestoreReport;
+import io.paxos.internal.base.Ages;
 import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.NodeId;
@@ -68,6 +69,7 @@ final class RestoreJobs {
 
         private final Set<Integer> restored = new ConcurrentSkipListSet<>();
         private final Set<String> notes = new LinkedHashSet<>();
+        private @Nullable Duration oldestAge;
         private volatile int group;
         private volatile String reading = "";
 
@@ -125,7 +127,16 @@ final class RestoreJobs {
             reading = "";
         }
 
-        private MemberReply done(String summary) {
+        @Override
+        public void backupAge(Duration age) {
+            oldestAge = oldestAge == null || age.compareTo(oldestAge) > 0 ? age : oldestAge;
+        }
+
+        private MemberReply done(String result) {
+            String summary = oldestAge == null
+                    ? result
+                    : result + ". By the clock of " + host.node() + ", the " + (restored.size() > 1 ? "oldest " : "")
+                            + "backup " + Ages.describe(oldestAge);
             String shown = notes.stream()
                     .limit(NOTES_MAX)
                     .map(note -> ". Warning: " + note)
