@@ -11,6 +11,10 @@ import java.util.Objects;
  * The place at which a {@link LogConsumer} continues in one log. Store its {@link #toString()}, which has at most 64
  * ASCII characters, and {@link #parse} it later. The text format never changes.
  *
+ * <p>A consumer's own positions have a very high index, such as {@code 41:1075236481}. That means "after all entries
+ * of slot 41", and is equivalent to {@code 42:0}. The index holds a checksum, with which the consumer detects a rewound
+ * log. So store it unchanged.
+ *
  * @param log the {@linkplain io.paxos.LogReader#logId id of the log}. Each group has its own
  * @param next the position of the next read. All earlier entries are consumed
  */

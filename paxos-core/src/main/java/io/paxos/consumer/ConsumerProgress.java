@@ -2,6 +2,7 @@
 package io.paxos.consumer;
 
 import io.paxos.LogPage;
+import io.paxos.internal.facade.LogMark;
 import io.paxos.internal.node.callback.ConsumerThreads;
 import java.time.Duration;
 import java.util.Optional;
@@ -63,7 +64,8 @@ final class ConsumerProgress {
     }
 
     private long nextSlot() {
-        return stored.map(position -> position.next().slot()).orElse(1L);
+        return stored.map(position -> LogMark.decode(position.next()).next().slot())
+                .orElse(1L);
     }
 
     synchronized ConsumerStatus status() {

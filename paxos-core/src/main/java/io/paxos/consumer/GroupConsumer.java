@@ -6,6 +6,8 @@ import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
 import io.paxos.OtherLogException;
 import io.paxos.internal.base.log.Loggers;
+import io.paxos.internal.facade.LogMark;
+import io.paxos.internal.facade.MarkCheck;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -25,7 +27,7 @@ import org.slf4j.Logger;
  * Consumes one log. Exactly one step is in progress at a time. Runs on the loop, unless a method states otherwise.
  *
  * <pre>
- *   load the position ──▶ check the log's id ──▶ hold ──▶ read ──▶ store
+ *   load the position ──▶ check id and mark ───▶ hold ──▶ read ──▶ store
  *          ▲                                       ▲                 │
  *          │                                       └─────────────────┘
  *          └── any step fails
@@ -53,10 +55,18 @@ final class GroupConsumer {
     /** A stopped log tries again after this time, because a member may return or an operator may have acted. */
     private static final long PROBE_MILLIS = 5_000;
 
-    /** The state of one attempt. A reader stays with one log, so the attempt checks the id only once. */
-    private record LogCursor(LogReader reader, ConsumerPosition position) {
-        LogCursor at(Position next) {
-            return new LogCursor(reader, new ConsumerPosition(position.log(), next));
+    /** The state of one attempt. A reader stays with one log, so the attempt checks the log only once. */
+    private record LogCursor(LogReader reader, FoundingId log, LogMark mark) {
+        LogCursor at(LogMark next) {
+            return new LogCursor(reader, log, next);
+        }
+
+        Position next() {
+            return mark.next();
+        }
+
+        ConsumerPosition position() {
+            return new ConsumerPosition(log, mark.encode());
         }
     }
 
@@ -145,27 +155,57 @@ final class GroupConsumer {
             if (!expected.equals(id)) {
                 throw new OtherLogException(expected, id);
             }
-            return new LogCursor(reader, known.orElse(new ConsumerPosition(id, Position.FIRST)));
+            return new LogCursor(
+                    reader, id, LogMark.decode(known.map(ConsumerPosition::next).orElse(Position.FIRST)));
         });
     }
 
     /** Without a stored position, only the start of the log skips nothing. */
     private void onOpened(LogCursor cursor) {
         if (stored.isPresent()) {
-            hold(cursor, true);
+            checkMark(cursor);
         } else {
             start.find(
-                    cursor.reader, unlessEnded(first -> hold(cursor.at(first), true)), unlessEnded(this::onReadFailed));
+                    cursor.reader,
+                    unlessEnded(first -> hold(cursor.at(LogMark.decode(first)), true)),
+                    unlessEnded(this::onReadFailed));
         }
     }
 
+    /** Precedes the hold, because the old hold of a rewound node keeps the marked slots. */
+    private void checkMark(LogCursor cursor) {
+        if (cursor.mark.isEmpty()) {
+            hold(cursor, true);
+        } else if (failures == 0) {
+            context.turns.await(turn -> checkMark(cursor, turn));
+        } else {
+            checkMark(cursor, null);
+        }
+    }
+
+    private void checkMark(LogCursor cursor, PageTurns.@Nullable Turn turn) {
+        context.ask(
+                () -> new MarkCheck(cursor.reader::read, cursor.reader::end).run(cursor.mark),
+                done -> {
+                    context.turns.end(turn);
+                    if (!isEnded) {
+                        hold(cursor, true);
+                    }
+                },
+                failure -> {
+                    context.turns.end(turn);
+                    unlessEnded(this::onReadFailed).accept(failure);
+                });
+    }
+
+    /** Holds the last consumed slot too, because a consumer of release 0.6.0 reads from the stored position. */
     private void hold(LogCursor cursor, boolean mayBeBehind) {
         idleReads = 0;
         context.ask(
-                () -> cursor.reader.hold(context.name, cursor.position.next()),
+                () -> cursor.reader.hold(context.name, cursor.mark.encode()),
                 unlessEnded(result -> {
                     warnOf(missedHolds.onHold(result.missed(), context.threads.nowNanos()));
-                    waiters.onReached(cursor.position.next());
+                    waiters.onReached(cursor.next());
                     // A group that fails takes no turn, because it would occupy the turn until that expires.
                     if (failures == 0 && (mayBeBehind || context.turns.hasWaiters())) {
                         readInTurn(cursor);
@@ -192,7 +232,7 @@ final class GroupConsumer {
             return;
         }
         lastRead = context.request(
-                () -> cursor.reader.read(cursor.position.next(), turn == null ? WAIT : Duration.ZERO),
+                () -> cursor.reader.read(cursor.next(), turn == null ? WAIT : Duration.ZERO),
                 page -> onPage(cursor, page, turn),
                 failure -> {
                     lastRead = null;
@@ -206,7 +246,7 @@ final class GroupConsumer {
         progress.onRead(page);
         if (isEnded) {
             context.turns.end(turn);
-        } else if (page.entries().isEmpty() && page.next().equals(cursor.position.next())) {
+        } else if (page.entries().isEmpty() && page.next().equals(cursor.next())) {
             context.turns.end(turn);
             onConsumed();
             if (++idleReads < IDLE_READS_PER_HOLD) {
@@ -222,13 +262,13 @@ final class GroupConsumer {
     }
 
     private void store(LogCursor cursor, LogPage page) {
-        LogCursor advanced = cursor.at(page.next());
+        LogCursor advanced = cursor.at(cursor.mark.after(page));
         Optional<ConsumerPosition> previous = stored;
         boolean isTrusted = hasStoredPosition;
         boolean isBehind = page.next().slot() <= page.appliedSlot();
         context.callStore(
                 () -> {
-                    context.store.store(group, page.entries(), previous, advanced.position);
+                    context.store.store(group, page.entries(), previous, advanced.position());
                     // A store that forgets positions would repeat or lose entries only at the next start.
                     return isTrusted || !loadPosition().equals(previous);
                 },
@@ -247,12 +287,12 @@ final class GroupConsumer {
     private void onStored(LogCursor cursor, boolean hasAdvanced, boolean isBehind) {
         if (hasAdvanced) {
             hasStoredPosition = true;
-            stored = Optional.of(cursor.position);
+            stored = Optional.of(cursor.position());
             onConsumed();
             hold(cursor, isBehind); // Only now may the nodes trim the page.
         } else {
             isEnded = true; // Each further attempt would store the page again.
-            String problem = "store() has returned, but position(" + group + ") does not return " + cursor.position;
+            String problem = "store() has returned, but position(" + group + ") does not return " + cursor.position();
             onPermanentFailure.accept(this, new IllegalStateException(problem + "; commit it with the entries"));
         }
     }

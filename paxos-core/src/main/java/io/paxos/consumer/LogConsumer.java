@@ -35,8 +35,8 @@ import org.slf4j.Logger;
  * its name. It retries transient failures, and all failures of the store.
  *
  * <p><b>It never skips an entry.</b> Without a stored position, it begins where the log began. At a gap it stops
- * with a {@link LogTrimmedException}, or with an {@link OtherLogException} after a restore. To begin later, or to
- * accept a gap, store a {@link ConsumerPosition} yourself.
+ * with a {@link LogTrimmedException}, or with an {@link OtherLogException} after a restore or a rewind of the
+ * log. To begin later, or to accept a gap, store a {@link ConsumerPosition} yourself.
  *
  * <p>A node that catches up from a snapshot has a gap, but other members may still have those entries. The consumer
  * then checks every five seconds whether it can continue, unless {@link #ended} was called. It can once a consumer on

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.paxos.internal.facade.LogMark;
 import io.paxos.internal.model.Slots;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
@@ -18,7 +19,17 @@ final class ConsumerPositionFuzzTest {
     private static final String LOG = "0000000000000001fffffffffffffffe";
 
     static Stream<byte[]> texts() {
-        return Stream.of("", "@", "42:0", "0:0@" + LOG, "042:7@" + LOG, "1:0@" + "0".repeat(32), "1:0@" + LOG + "@")
+        return Stream.of(
+                        "",
+                        "@",
+                        "42:0",
+                        "0:0@" + LOG,
+                        "042:7@" + LOG,
+                        "3:1079580380@" + LOG,
+                        "1:2147483647@" + LOG,
+                        Slots.MAX + ":1073741825@" + LOG,
+                        "1:0@" + "0".repeat(32),
+                        "1:0@" + LOG + "@")
                 .map(text -> text.getBytes(UTF_8));
     }
 
@@ -33,6 +44,7 @@ final class ConsumerPositionFuzzTest {
             return;
         }
         assertEquals(position, ConsumerPosition.parse(position.toString()));
+        assertEquals(position.next(), LogMark.decode(position.next()).encode());
     }
 
     @Test
