@@ -43,7 +43,8 @@ public interface LogReader {
      * Returns the id of the log, which is the cluster's founding id. A restored cluster has another one.
      *
      * <p>A reader stays with the log that first answers it. If its client changes to another cluster, all calls fail
-     * with an {@link OtherLogException}. The client's {@code reader()} then returns a new reader.
+     * with an {@link OtherLogException}. The client's {@code reader()} then returns a new reader. The reads of
+     * a client fail in the same way if the log was rewound, and lacks entries that this reader has returned.
      */
     CompletableFuture<FoundingId> logId();
 

@@ -25,6 +25,8 @@ import java.util.concurrent.TimeUnit;
  * <tr><td>{@link #LOCAL}</td><td>this node's state, which may be stale</td><td>no messages</td></tr>
  * </table>
  *
+ * <p>Except for {@link #at}, each level also sees all results and answers that its node, host or client has returned.
+ *
  * @param kind the kind of level
  * @param slot for {@link Kind#AT_LEAST}, the slot that must be applied; otherwise 0
  * @param ageMillisMax the bound of {@link #notOlderThan}, which relaxes {@link Kind#LINEARIZABLE}; otherwise 0
@@ -106,14 +108,14 @@ public record ReadLevel(Kind kind, long slot, long ageMillisMax, long timeMicros
         return new ReadLevel(Kind.LINEARIZABLE, 0, age.toMillis());
     }
 
-    /** Returns a level that sees this write and all earlier ones. Use it to read your own writes on any node. */
+    /** Returns a level that sees this write and all earlier ones. Use it to read the write of another process. */
     public static ReadLevel atLeast(Position position) {
         return new ReadLevel(Kind.AT_LEAST, position.slot());
     }
 
     /**
-     * Returns a level that sees all writes up to a slot. For monotonic reads, pass the {@link ReadResult#slot()} of the
-     * previous read.
+     * Returns a level that sees all writes up to a slot. For monotonic reads across processes, pass the
+     * {@link ReadResult#slot()} of the previous read.
      *
      * @param slot at least 0
      */

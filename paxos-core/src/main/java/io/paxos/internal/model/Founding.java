@@ -17,4 +17,9 @@ public record Founding(FoundingId id, Membership membership) {
     public Founding {
         checkArgument(!id.isNone(), "founding: the id is none");
     }
+
+    /** Returns whether a restore has created the log. Since release 0.5.0, only a restore sets the highest bit. */
+    public static boolean isOfRestore(FoundingId id) {
+        return id.high() < 0;
+    }
 }

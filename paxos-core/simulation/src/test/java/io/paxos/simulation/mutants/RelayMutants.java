@@ -32,6 +32,11 @@ final class RelayMutants {
                         .caughtBy(
                                 "ServedLinkTest#aMessageForALaterReleaseIsRejectedAsAWholeSoThatItWaits",
                                 "all simulated releases apply a message alike"),
+                Mutant.of("relayed-read-goes-back", "P21", "a host passes on an older answer than before")
+                        .in("QueryRun", "answer.slot() >= slotMin && ", "answer.slot() >= Math.min(0, slotMin) && ")
+                        .caughtBy(
+                                "QueryRunTest#anOlderAnswerThanBeforeIsRepeatedLinearizably",
+                                "a host must change to a replica that lags"),
                 Mutant.of("hold-misses-new-replica", "R9", "a replica that a move adds never gets a reader's hold")
                         .in("RelayedHolds", "holds.forEach(this::spread);", "")
                         .inRunsWithHosts(),

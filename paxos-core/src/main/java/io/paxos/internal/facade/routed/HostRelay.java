@@ -281,6 +281,8 @@ public final class HostRelay implements RelayThread.Work, TransactionBuilder.Run
         executeInExchange(() -> run.start(
                 timeoutMillis,
                 outcome -> completions.add(() -> {
+                    run.groupsWrittenBy(outcome)
+                            .forEach(group -> log(group).seen.onUnplacedWrite());
                     transactions.release(bytes);
                     allCommands.release(bytes);
                     completion.accept(outcome);

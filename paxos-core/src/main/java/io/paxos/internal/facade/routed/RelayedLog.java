@@ -11,6 +11,7 @@ import io.paxos.ReadResult;
 import io.paxos.ReadTimedOutException;
 import io.paxos.Watch;
 import io.paxos.internal.base.GroupRange;
+import io.paxos.internal.facade.SeenSlot;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.host.placement.GroupRecord;
@@ -31,7 +32,6 @@ import io.paxos.model.Position;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +51,8 @@ public final class RelayedLog extends RoutedLog {
     private final int bytesMax;
     private final CapacityQueue capacity;
 
-    /** The highest slot of a result that this host's callers have received. */
-    private final AtomicLong writtenSlot = new AtomicLong();
+    /** What this host's callers have seen of the group. */
+    final SeenSlot seen = new SeenSlot();
 
     /** Null until the first use. Guarded by this object. */
     private @Nullable RelayedReader reader;
@@ -120,8 +120,10 @@ public final class RelayedLog extends RoutedLog {
         Position position = outcome instanceof CommandOutcome.Applied applied
                 ? applied.position()
                 : outcome instanceof CommandOutcome.ResultGone gone ? gone.position() : null;
-        if (position != null && position.slot() > writtenSlot.get()) {
-            writtenSlot.accumulateAndGet(position.slot(), Math::max);
+        if (position != null) {
+            seen.observe(position.slot());
+        } else if (outcome instanceof CommandOutcome.ResultGone) {
+            seen.onUnplacedWrite();
         }
     }
 
@@ -141,7 +143,10 @@ public final class RelayedLog extends RoutedLog {
     @Override
     public CompletableFuture<Outcome> ask(CommandToken token, Duration timeout) {
         CompletableFuture<Outcome> result = new CompletableFuture<>();
-        relay.ask(group, token, Timeouts.millisOf(timeout), outcome -> result.complete(outcomeOf(outcome)));
+        relay.ask(group, token, Timeouts.millisOf(timeout), outcome -> {
+            recordSlotOf(outcome);
+            result.complete(outcomeOf(outcome));
+        });
         return result;
     }
 
@@ -154,14 +159,21 @@ public final class RelayedLog extends RoutedLog {
 
     @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
-        Query caller = new Query();
-        QueryRun.start(caller, CallValues.toCall(level), query, writtenSlot.get(), Timeouts.millisOf(timeout));
+        long unplacedWrite = level.timeMicros() == 0 ? seen.unplacedWrite() : 0;
+        Query caller = new Query(unplacedWrite);
+        QueryRun.start(
+                caller, CallValues.toCall(level), query, seen.slot(), unplacedWrite > 0, Timeouts.millisOf(timeout));
         return caller.result;
     }
 
     /** A failure of a call fails the caller's future, and the end of that future ends the call. */
     private final class Query implements QueryRun.Port {
         private final CompletableFuture<ReadResult<byte[]>> result = new CompletableFuture<>();
+        private final long unplacedWrite;
+
+        Query(long unplacedWrite) {
+            this.unplacedWrite = unplacedWrite;
+        }
 
         @Override
         public long nowMillis() {
@@ -176,6 +188,8 @@ public final class RelayedLog extends RoutedLog {
 
         @Override
         public void complete(QueryAnswer answer) {
+            seen.observe(answer.slot());
+            seen.onPlaced(unplacedWrite);
             result.complete(CallValues.resultOf(answer));
         }
     }

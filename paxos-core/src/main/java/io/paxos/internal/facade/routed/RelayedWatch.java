@@ -79,12 +79,17 @@ final class RelayedWatch extends WatchDelivery<ReadResult<byte[]>> implements Wa
                 : ReplicaCall.awaitChange(query, known, WAIT_MILLIS);
         RelayedLog log = owner.get();
         CompletableFuture<ReadResult<byte[]>> answer =
-                log.call(FoundingId.NONE, NodeId.NONE, call.map(CallValues::resultOf), log.defaultTimeout);
+                log.call(FoundingId.NONE, NodeId.NONE, call.map(found -> observed(found, log)), log.defaultTimeout);
         openCall = answer;
         var _ = answer.whenComplete(this::onAnswer);
         if (isClosed()) { // A concurrent close may have missed this call.
             answer.cancel(false);
         }
+    }
+
+    private static ReadResult<byte[]> observed(ReplicaCall.QueryAnswer answer, RelayedLog log) {
+        log.seen.observe(answer.slot());
+        return CallValues.resultOf(answer);
     }
 
     private void onAnswer(@Nullable ReadResult<byte[]> result, @Nullable Throwable thrown) {

@@ -98,6 +98,13 @@ public final class TransactionRun {
         }
     }
 
+    /** Returns the groups in which the caller's later reads must see this outcome. */
+    public List<Integer> groupsWrittenBy(TransactionOutcome outcome) {
+        boolean isCommitted =
+                !(outcome instanceof TransactionOutcome.Refused || outcome instanceof TransactionOutcome.Unknown);
+        return isCommitted ? List.copyOf(routed.keySet()) : List.of();
+    }
+
     private void route(boolean mustBeCurrent) {
         port.loadRoutes(mustBeCurrent, deadlineMillis, routes -> submit(routes, mustBeCurrent), this::onRefused);
     }

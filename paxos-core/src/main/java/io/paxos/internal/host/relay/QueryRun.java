@@ -2,12 +2,11 @@
 package io.paxos.internal.host.relay;
 
 import io.paxos.internal.host.relay.ReplicaCall.QueryAnswer;
-import io.paxos.internal.node.apply.ReadTask;
 import java.util.function.Consumer;
 
 /**
- * One relayed query. A weak read sees its host's completed commands, as it does on a single node. The relay may ask
- * another replica than the one that has applied them. If that answer is too old, the read is repeated linearizably.
+ * One relayed query. A weak read includes the results and answers that its host has passed on, as on a single node.
+ * The relay may ask another replica than before. If that answer is too old, the read is repeated linearizably.
  */
 public final class QueryRun {
 
@@ -24,17 +23,27 @@ public final class QueryRun {
 
     private QueryRun() {}
 
-    /** Begins the query. {@code writtenSlot} is the highest slot of a result that the host's callers have received. */
-    public static void start(Port port, CallLevel level, byte[] query, long writtenSlot, long timeoutMillis) {
-        boolean isWeak = level.kind() == ReadTask.Kind.LOCAL || level.ageMillisMax() > 0;
-        if (!isWeak || writtenSlot == 0) {
+    /**
+     * Begins the query.
+     *
+     * @param slotMin the highest slot that the host's callers have received
+     * @param hasUnplacedWrite whether they also know of a write whose slot is unknown
+     */
+    public static void start(
+            Port port, CallLevel level, byte[] query, long slotMin, boolean hasUnplacedWrite, long timeoutMillis) {
+        if (level.timeMicros() > 0 || level.equals(CallLevel.LINEARIZABLE)) {
             port.call(ReplicaCall.query(level, query), timeoutMillis, port::complete);
+            return;
+        }
+        // An explicit slot may lie in the future, so only a replica that has reached it may answer first.
+        if (hasUnplacedWrite && level.slot() <= slotMin) {
+            port.call(ReplicaCall.query(CallLevel.LINEARIZABLE, query), timeoutMillis, port::complete);
             return;
         }
         byte[] copy = query.clone();
         long deadlineMillis = port.nowMillis() + timeoutMillis;
         port.call(ReplicaCall.query(level, copy), timeoutMillis, answer -> {
-            if (answer.slot() >= writtenSlot) {
+            if (answer.slot() >= slotMin && !hasUnplacedWrite) {
                 port.complete(answer);
             } else {
                 long leftMillis = Math.max(1, deadlineMillis - port.nowMillis());

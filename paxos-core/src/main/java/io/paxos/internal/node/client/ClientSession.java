@@ -553,6 +553,11 @@ public final class ClientSession {
         return !commands.isEmpty() || opener.isInFlight();
     }
 
+    /** Returns the lowest sequence number without a result. The log has applied all lower ones. */
+    public long firstOpenSequence() {
+        return commands.window().first();
+    }
+
     /** Returns the id of the current session. */
     public SessionId id() {
         return opener.id;

@@ -45,6 +45,11 @@ import java.util.function.Function;
  * a new session there. It reports the commands in flight as unknown. {@link PaxosClientBuilder#cluster} prevents this
  * change.
  *
+ * <p>A read of the present includes all results and answers that this client has returned before, at every level. If
+ * the cluster has lost them, as after a start on empty or old volumes, commands, reads, watches and {@link #awaitReady}
+ * fail with that reason. These failures are transient, because the volumes can return. To accept the loss, create a
+ * new client.
+ *
  * <p>In a cluster with groups, use {@link #forKey(byte[])} or {@link #log}. This client then refuses commands and
  * reads of its own, unless it has {@link PaxosClientBuilder#keys(Function)}.
  *

@@ -22,6 +22,7 @@ import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.transport.netty.Ports;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Commit times of remote clients. Each group has one replica, and the clock of the second one's host is slow. */
 @Tag("slow")
@@ -59,7 +61,7 @@ class ClientCommitTimeTest {
     }
 
     @Test
-    void aClientForgetsTheTimeOfAReplacedCluster() throws IOException {
+    void aClientForgetsTheTimeOfAReplacedCluster(@TempDir Path root) throws IOException {
         SkewedClock clock = new SkewedClock();
         clock.setSkew(Duration.ofDays(365));
         int port = Ports.free();
@@ -68,11 +70,9 @@ class ClientCommitTimeTest {
                 .address("127.0.0.1", port)
                 .connect()) {
             for (String name : List.of("future", "present")) {
-                try (var cluster = TestCluster.builder(TimedAccounts::new)
-                                .voters(1)
-                                .configure(node ->
-                                        clock.installIn(node.cluster(name).commitTime(true)))
-                                .start();
+                var builder = TestCluster.builder(TimedAccounts::new)
+                        .configure(node -> clock.installIn(node.commitTime(true)));
+                try (var cluster = RestoredCluster.start(builder, name, root.resolve(name));
                         var endpoint = NettyClientEndpoint.on("127.0.0.1", port)
                                 .gateway(cluster.leader().clients())
                                 .start()) {

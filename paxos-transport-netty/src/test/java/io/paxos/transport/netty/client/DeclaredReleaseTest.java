@@ -20,6 +20,7 @@ import io.paxos.transaction.Transaction;
 import io.paxos.transaction.TransactionOutcome;
 import io.paxos.transport.netty.ClientRight;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A client that declares releases keeps its new commands from old nodes, which would ignore their new field. */
 @Tag("slow")
@@ -181,9 +183,9 @@ class DeclaredReleaseTest {
     }
 
     @Test
-    void aQueuedCommandIsCheckedAgainIfAnOlderLogTakesOver() throws Exception {
+    void aQueuedCommandIsCheckedAgainIfAnOlderLogTakesOver(@TempDir Path directory) throws Exception {
         try (var upgraded = oneLog(NewAccounts::new);
-                var older = oneLog(Accounts::new)) {
+                var older = RestoredCluster.start(TestCluster.builder(Accounts::new), "test", directory)) {
             upgraded.leader().confirmRelease(2, TIMEOUT).join();
             NettyClientEndpoint endpoint = serve(upgraded, 0);
             int port = endpoint.localAddress().getPort();

@@ -43,6 +43,10 @@ public final class FakeCluster implements AutoCloseable {
     public volatile boolean sharesAddresses;
     public volatile String name = "fake";
     public volatile FoundingId founding = FoundingId.NONE;
+
+    /** What answers add to their slot, as after a restore. */
+    public volatile long skippedSlots;
+
     private final Map<NodeId, String> clientAddresses = new ConcurrentHashMap<>();
 
     public FakeCluster(int size) {
@@ -192,7 +196,7 @@ public final class FakeCluster implements AutoCloseable {
                     ReadRefusal why = refusesReads;
                     if (why == null) {
                         String answer = id + " " + level + " " + new String(queries.get(i), StandardCharsets.US_ASCII);
-                        receiver.answered(i, answer.getBytes(StandardCharsets.US_ASCII), log.size(), 0);
+                        receiver.answered(i, answer.getBytes(StandardCharsets.US_ASCII), skippedSlots + log.size(), 0);
                     } else {
                         receiver.refused(i, why, "told to");
                     }

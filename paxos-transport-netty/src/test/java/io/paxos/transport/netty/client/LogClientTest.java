@@ -10,8 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.HoldResult;
 import io.paxos.LogTrimmedException;
 import io.paxos.ReadLevel;
+import io.paxos.ReadResult;
 import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.client.NodeLimits;
+import io.paxos.internal.session.SessionResult;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -29,7 +31,11 @@ import io.paxos.transport.netty.internal.client.RemoteWatch;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LogStatus;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
+import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
 import io.paxos.transport.netty.internal.wire.ClientMessageKind;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,8 +57,11 @@ class LogClientTest {
     private final long deadlineMillis = nowMillis + 600_000;
     private final List<RecordingLink> links = new ArrayList<>();
     private final List<String> sent = new ArrayList<>();
+    private final ArrayDeque<SentRead> reads = new ArrayDeque<>();
     private final FutureCompleter completer = new FutureCompleter("test", Runnable::run);
     private final LogClient client = new LogClient(settings, links, new InFlightLimiter(settings), completer, () -> "");
+
+    private record SentRead(int link, ClientMessage.ReadRequest request) {}
 
     /** An open link to a node that reports n2 as the leader. */
     private final class RecordingLink extends NodeLink {
@@ -81,6 +90,8 @@ class LogClientTest {
             sent.add(node + " " + ClientMessageKind.of(message));
             if (message instanceof ClientMessage.Attach attach) {
                 attached.add(attach.session());
+            } else if (message instanceof ClientMessage.Reads batch) {
+                batch.reads().forEach(read -> reads.add(new SentRead(node.number() - 1, read)));
             }
         }
 
@@ -113,6 +124,76 @@ class LogClientTest {
 
     private void submit() {
         offer(new Call.Submission(BYTES, deadlineMillis, outcome -> {}));
+    }
+
+    private CompletableFuture<ReadResult<byte[]>> read(ReadLevel level) {
+        var future = new CompletableFuture<ReadResult<byte[]>>();
+        offer(new PendingRead(level, BYTES, deadlineMillis, future));
+        return future;
+    }
+
+    /** Answers the only open read, and returns its node. */
+    private int answer(ReadLevel expected, long slot) {
+        SentRead read = reads.remove();
+        assertEquals(List.of(), List.copyOf(reads));
+        assertEquals(expected, read.request.level());
+        var answer = new ReadAnswer(read.request.id(), ReadStatus.ANSWERED, slot, 0, BYTES);
+        client.onMessage(read.link, new ClientMessage.Answers(List.of(answer)));
+        flush();
+        completer.flush();
+        return read.link + 1;
+    }
+
+    private void receiveResult(Position position) {
+        var result = new SessionResult(2, SessionResult.Status.RESULT_GONE, position, new byte[0]);
+        client.onMessage(1, new ClientMessage.Results(new SessionId(0, 1), List.of(result)));
+    }
+
+    @Test
+    void aWeakReadThatMissesAWriteOrAnEarlierAnswerIsRepeatedAtTheLeader() {
+        openNextNode(false);
+        openNextNode(false);
+        receiveResult(new Position(10, 0));
+        long seen = 10;
+        for (ReadLevel level : List.of(
+                ReadLevel.LOCAL, ReadLevel.atLeast(3), ReadLevel.LEASED, ReadLevel.notOlderThan(Duration.ofHours(1)))) {
+            var stale = read(level);
+            answer(level, seen - 1);
+            boolean needsNoLeader = level.kind() == ReadLevel.Kind.LOCAL || level.kind() == ReadLevel.Kind.AT_LEAST;
+            assertEquals(2, answer(needsNoLeader ? ReadLevel.atLeast(seen) : ReadLevel.LINEARIZABLE, seen + 5));
+            seen += 5;
+            assertEquals(seen, stale.join().slot());
+
+            var current = read(level);
+            answer(level, seen);
+            assertEquals(seen, current.join().slot());
+        }
+    }
+
+    @Test
+    void aWriteWithoutAPositionMakesOneReadLinearizable() {
+        openNextNode(false);
+        openNextNode(false);
+        receiveResult(null);
+
+        var first = read(ReadLevel.LOCAL);
+        answer(ReadLevel.LINEARIZABLE, 7);
+        var second = read(ReadLevel.LOCAL);
+        answer(ReadLevel.LOCAL, 7);
+
+        assertEquals(List.of(7L, 7L), List.of(first.join().slot(), second.join().slot()));
+    }
+
+    @Test
+    void aReadIsComparedWithWhatWasSeenWhenItBegan() {
+        openNextNode(false);
+        openNextNode(false);
+        var early = read(ReadLevel.LINEARIZABLE);
+        receiveResult(new Position(10, 0));
+        answer(ReadLevel.LINEARIZABLE, 9);
+
+        assertEquals(9, early.join().slot());
+        assertEquals(null, client.loss());
     }
 
     @Test

@@ -68,13 +68,13 @@ class QueryWatchTest {
         Watch watch = watch();
         proxy.cut();
         until("a second subscription", () -> node.reads.size() >= 2 && watch.isConnected());
-        node.set(4, "other");
-        until("the older state is refused", () -> !watch.isConnected());
-        assertEquals(List.of(), List.copyOf(seen));
-        node.set(6, "other");
-        assertEquals("other", seen.take());
+        node.set(6, "second");
+        assertEquals("second", seen.take());
 
-        watch.close();
+        node.set(4, "other");
+        String failure = failureOf(watch);
+        assertTrue(failure.contains("its log ends at slot 4, but had reached slot 6"), failure);
+        assertEquals(List.of(), List.copyOf(seen));
         until("the node is no longer observed", node.observers::isEmpty);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import io.paxos.HostBuilder;
 import io.paxos.KeyedStateMachine;
 import io.paxos.NodeBuilder;
 import io.paxos.PaxosHost;
@@ -219,6 +220,10 @@ public final class SocketHosts implements AutoCloseable {
 
     /** Starts or restarts a host. Its endpoint gets a new port, which clients must learn from the routes. */
     void startHost(int number) throws IOException {
+        startHost(number, builder -> {});
+    }
+
+    void startHost(int number, Consumer<HostBuilder<Sum>> settings) throws IOException {
         NettyTransportBuilder transport = NettyTransport.builder()
                 .bind(LOOPBACK, memberPort(number))
                 .reconnect(Duration.ofMillis(10), Duration.ofMillis(100))
@@ -230,8 +235,9 @@ public final class SocketHosts implements AutoCloseable {
         }
         cluster.start(
                 number,
-                host -> host.hosts(nodes(IntStream.rangeClosed(1, firstHosts).toArray()))
-                        .transport(transport.build()));
+                host -> settings.accept(
+                        host.hosts(nodes(IntStream.rangeClosed(1, firstHosts).toArray()))
+                                .transport(transport.build())));
         startEndpoint(number);
     }
 

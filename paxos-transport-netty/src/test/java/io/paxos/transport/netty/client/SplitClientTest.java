@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.BackupListener;
 import io.paxos.CommandToken;
 import io.paxos.LogReader;
 import io.paxos.Outcome;
@@ -188,6 +189,8 @@ class SplitClientTest {
                     .cluster()
                     .toString();
             old.founding = new FoundingId(1, 1);
+            hosts.host(1).log(1).submitAndWait(SocketHosts.bytesOf(1), TIMEOUT);
+            hosts.host(1).restoreGroup(1, hosts.replicaDirectory(1, 1), new BackupListener() {}, TIMEOUT);
             hosts.stop(1);
             NettyClientEndpoint endpoint = NettyClientEndpoint.on(SocketHosts.LOOPBACK, port)
                     .gateway(old.node(1))

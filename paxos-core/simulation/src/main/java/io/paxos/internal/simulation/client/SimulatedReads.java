@@ -225,10 +225,9 @@ public final class SimulatedReads<I, O> {
         boolean linearizable = !bounded && (kind == ReadTask.Kind.LINEARIZABLE || kind == ReadTask.Kind.LEASED);
         String level = bounded ? "notOlderThan(" + ageMillisMax + " ms)" : kind.name();
         long requestedSlot = kind == ReadTask.Kind.AT_LEAST ? highestSlotByReader[reader] : 0;
-        boolean seesOwnWrites = bounded || kind == ReadTask.Kind.LOCAL;
         long slotMin = Math.max(
                 linearizable || bounded ? answeredSlotBefore(ageMillisMax) : requestedSlot,
-                relays != null && host != null && seesOwnWrites ? relays.writtenSlotOf(host) : 0);
+                relays != null && host != null ? relays.returnedSlotOf(host) : 0);
         String read = "a " + level + " read " + (host == null ? "at " + node.id() : "through " + host.id());
         int historyIndex =
                 linearizable ? history.invoke(FIRST_READER_CLIENT_ID + reader, input, scheduler.nowMicros()) : -1;

@@ -56,7 +56,7 @@ public final class RelayedClients {
     private final Map<SessionId, Set<Long>> tracedSequences = new TreeMap<>();
 
     /** The highest slot of a result that each process of a host has relayed. */
-    private final IdentityHashMap<SimulatedHostProcess, Long> writtenSlots = new IdentityHashMap<>();
+    private final IdentityHashMap<SimulatedHostProcess, Long> returnedSlots = new IdentityHashMap<>();
 
     RelayedClients(HostCluster hosts, SimulatedCluster cluster, int group, FoundingId founding) {
         this.founding = founding;
@@ -79,7 +79,7 @@ public final class RelayedClients {
         }
         process.relayThread().submit(group, payload, timeoutMillis, outcome -> {
             if (outcome instanceof CommandOutcome.Applied applied) {
-                writtenSlots.merge(process, applied.position().slot(), Math::max);
+                returnedSlots.merge(process, applied.position().slot(), Math::max);
             }
             completion.accept(outcome);
         });
@@ -123,8 +123,8 @@ public final class RelayedClients {
         return hosts.usesRelays && random.nextInt(QUERIES_ONE_IN) == 0 ? drawHost(random) : null;
     }
 
-    public long writtenSlotOf(SimulatedHostProcess process) {
-        return writtenSlots.getOrDefault(process, 0L);
+    public long returnedSlotOf(SimulatedHostProcess process) {
+        return returnedSlots.getOrDefault(process, 0L);
     }
 
     public void query(
@@ -147,10 +147,11 @@ public final class RelayedClients {
 
             @Override
             public void complete(QueryAnswer answer) {
+                returnedSlots.merge(process, answer.slot(), Math::max);
                 callback.onCompleted(answer.value(), answer.slot());
             }
         };
-        QueryRun.start(port, level, query, writtenSlotOf(process), timeoutMillis);
+        QueryRun.start(port, level, query, returnedSlotOf(process), false, timeoutMillis);
     }
 
     /** Calls a replica of this log, and returns the action that cancels the call. */

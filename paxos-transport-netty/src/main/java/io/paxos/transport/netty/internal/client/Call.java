@@ -2,11 +2,14 @@
 package io.paxos.transport.netty.internal.client;
 
 import io.paxos.Outcome;
+import io.paxos.ReadRefusal;
 import io.paxos.internal.node.client.ClientRefusals;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.client.OutcomeQuery;
 import io.paxos.internal.node.client.PendingCommand;
+import io.paxos.transport.netty.client.RemoteReadException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A request that a caller passes to the event loop. {@link LogClient} or {@code RouteQueries} executes it. */
 public sealed interface Call extends QueuedCall
@@ -59,8 +62,16 @@ public sealed interface Call extends QueuedCall
         @Override
         public void refuse(Outcome.Reason reason, String text, FutureCompleter completer) {
             if (!watch.isClosed()) {
-                completer.add(() -> watch.end(reason == Outcome.Reason.CLOSED ? null : ReadFailures.denied(text)));
+                completer.add(() -> watch.end(failureOf(reason, text)));
             }
+        }
+
+        private static @Nullable RemoteReadException failureOf(Outcome.Reason reason, String text) {
+            return switch (reason) {
+                case CLOSED -> null;
+                case INVALID -> ReadFailures.denied(text);
+                default -> ReadFailures.failed(ReadRefusal.FAILED, text);
+            };
         }
     }
 }

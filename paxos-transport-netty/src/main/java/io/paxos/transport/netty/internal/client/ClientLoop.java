@@ -33,6 +33,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +67,7 @@ public final class ClientLoop {
     // Shared with other threads.
     private final Queue<QueuedCall> submittedRequests = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean wakeUpPending = new AtomicBoolean();
+    private final AtomicLong connectionCount = new AtomicLong();
     private volatile boolean ended;
 
     // Used only by the event loop.
@@ -187,6 +189,11 @@ public final class ClientLoop {
     /** Returns the target's group, or 0 if it has none or it is unknown. */
     int groupOf(CallTarget target) {
         return calls.groupOf(target);
+    }
+
+    /** Returns how many connections the client has opened so far. */
+    long connectionCount() {
+        return connectionCount.get();
     }
 
     Optional<LogOrigin> originOf(int group) {
@@ -323,7 +330,9 @@ public final class ClientLoop {
         }
         boolean canReplace =
                 link < settings.addresses().size() && !welcome.leader().node().isNone();
-        if (!name.equals(cluster.current())) {
+        if (calls.isReturnOf(founding)) {
+            changeCluster(name, "the earlier cluster " + name + " has returned");
+        } else if (!name.equals(cluster.current())) {
             if (!canReplace || !cluster.mayChangeTo(name, settings.nowMillis())) {
                 return "it belongs to cluster " + name + ", but this client uses cluster " + cluster.current();
             }
@@ -334,10 +343,12 @@ public final class ClientLoop {
                 return "it belongs to another cluster named " + name + ", which was restored or founded separately";
             }
             changeCluster(name, "another cluster named " + name + " has replaced the previous one");
+        } else if (founding.isNone() && cluster.hasFounding()) {
+            return "it has no data of cluster " + name + "; it is new, or has lost its volume";
         } else if (!calls.fits(hasGroups)) {
             return "it belongs to another cluster named " + name + ", which has " + (hasGroups ? "groups" : "one log");
         }
-        calls.onAdmitted(hasGroups);
+        calls.onAdmitted(founding, hasGroups);
         cluster.onAdmitted(link, founding);
         return null;
     }
@@ -356,6 +367,7 @@ public final class ClientLoop {
     }
 
     void onOpened(int link, ClientMessage.Welcome welcome) {
+        connectionCount.incrementAndGet();
         root.onOpened(link);
         onLeaderReported(welcome.leader());
     }

@@ -15,7 +15,10 @@ import java.util.Set;
  * client does not return to a cluster that it has left, because old members would serve outdated state.
  *
  * <p>The {@link FoundingId} distinguishes clusters of one name. If two of them have run at the same time, they are
- * <em>rivals</em>, and the same wait applies. Otherwise the cluster was founded again, and the client follows at once.
+ * <em>rivals</em>, and the same wait applies. Otherwise the cluster was founded again, and the client changes at once.
+ *
+ * <p>This class only selects the connections. The client makes no calls to a cluster that lacks what it has seen, and
+ * leaves that cluster as soon as its own one returns.
  *
  * <p>Not thread-safe.
  */
@@ -51,6 +54,10 @@ final class ClusterChoice {
 
     private boolean isLeaderless(long nowMillis) {
         return !hadLeader || nowMillis - leaderSeenMillis >= LEADERLESS_MILLIS_MIN;
+    }
+
+    boolean hasFounding() {
+        return !founding.isNone();
     }
 
     /** Returns whether a node with the current name and this founding is known to belong to another cluster. */

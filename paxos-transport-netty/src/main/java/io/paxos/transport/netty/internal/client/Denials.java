@@ -9,12 +9,18 @@ import org.jspecify.annotations.Nullable;
  * @param ofLogin every node refuses the login
  * @param ofLog the calls address a log that does not exist
  * @param ofCommands the user may only read
+ * @param ofLoss the cluster has lost what the client has seen. Unlike the others, this failure is transient
  */
 public record Denials(
         @Nullable String ofLogin,
         @Nullable String ofLog,
-        @Nullable String ofCommands) {
+        @Nullable String ofCommands,
+        @Nullable String ofLoss) {
     static final Denials NONE = new Denials(null, null, null);
+
+    public Denials(@Nullable String ofLogin, @Nullable String ofLog, @Nullable String ofCommands) {
+        this(ofLogin, ofLog, ofCommands, null);
+    }
 
     @Nullable
     String ofAll() {
@@ -22,6 +28,10 @@ public record Denials(
     }
 
     public Denials withLog(String text) {
-        return new Denials(ofLogin, text, ofCommands);
+        return new Denials(ofLogin, text, ofCommands, ofLoss);
+    }
+
+    public Denials withLoss(@Nullable String text) {
+        return text == null ? this : new Denials(ofLogin, ofLog, ofCommands, text);
     }
 }

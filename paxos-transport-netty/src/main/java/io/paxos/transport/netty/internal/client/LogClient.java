@@ -3,6 +3,8 @@ package io.paxos.transport.netty.internal.client;
 
 import io.paxos.Outcome;
 import io.paxos.ReadLevel;
+import io.paxos.internal.base.log.Loggers;
+import io.paxos.internal.facade.SeenSlot;
 import io.paxos.internal.model.CommitTimes;
 import io.paxos.internal.node.client.ClientSession;
 import io.paxos.internal.node.client.CommandOutcome;
@@ -23,15 +25,19 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A client's session, reads, watches and reader for one log. The owner supplies the links to the log's nodes, and
  * reports their events. Runs on the event loop.
  */
 public final class LogClient implements RemoteReads.Port {
+    private static final Logger LOG = Loggers.of(LogClient.class);
+
     private final ClientSettings settings;
     private final List<? extends NodeLink> links;
     private final InFlightLimiter limiter;
@@ -42,12 +48,25 @@ public final class LogClient implements RemoteReads.Port {
     private final ClientSession session;
     private final RemoteReads reads;
     final ReleaseGate releases;
+    private final HistoryCheck history;
+    private final IntPredicate isUsable;
     private final RemoteWatches watches;
     private final LogLinks logLinks;
     private final RemoteLog log;
     private final List<List<ReadRequest>> unsentReads = new ArrayList<>();
     private final List<ReadyWaiter> readyWaiters = new ArrayList<>();
     private @Nullable String denial;
+
+    /** Why all calls fail since the last {@link #flush}, or null. */
+    private @Nullable String loss;
+
+    /** Whether the session waits for the {@link HistoryCheck}. */
+    private boolean awaitsCheck;
+
+    /** Whether the client avoids all requests to an idle log, which would wake it. */
+    private boolean sparesIdleLog;
+
+    private boolean isClosing;
     private ReportedRange reported = ReportedRange.ALL;
     private volatile Optional<NodeId> leader = Optional.empty();
 
@@ -72,7 +91,9 @@ public final class LogClient implements RemoteReads.Port {
                 settings.answerMillis(),
                 settings.retryMillisMin());
         this.releases = new ReleaseGate(reads);
-        this.watches = new RemoteWatches(links, selector, completer);
+        this.history = new HistoryCheck(reads, session, settings.timeoutMillis());
+        this.isUsable = link -> loss == null && history.isChecked(link);
+        this.watches = new RemoteWatches(links, selector, completer, history.seen);
         this.logLinks = new LogLinks(links, settings.answerMillis(), () -> denial);
         this.log = new RemoteLog(logLinks, new LogCompleter(limiter, completer, describeLinks));
     }
@@ -88,6 +109,17 @@ public final class LogClient implements RemoteReads.Port {
     /** See {@link ClientSession#letExpireWhenIdle}. */
     public void letSessionExpireWhenIdle() {
         session.letExpireWhenIdle();
+        sparesIdleLog = true;
+    }
+
+    /** Returns what the client has seen of this log. */
+    public SeenSlot seen() {
+        return history.seen;
+    }
+
+    /** Returns how this log has lost what the client has seen, or null. */
+    public @Nullable String loss() {
+        return history.loss();
     }
 
     /** Records that the list of links has grown by one. */
@@ -130,7 +162,10 @@ public final class LogClient implements RemoteReads.Port {
         switch (request) {
             case Call.Submission command -> submit(command);
             case Call.Lookup lookup -> session.query(lookup.query());
-            case PendingRead read -> reads.offer(read);
+            case PendingRead read -> {
+                read.requireSeen(history.seen);
+                reads.offer(read);
+            }
             case LogCall call -> log.offer(call);
             case ReadyWaiter waiter -> readyWaiters.add(waiter);
             default -> watches.update(((Call.WatchUpdate) request).watch());
@@ -181,13 +216,43 @@ public final class LogClient implements RemoteReads.Port {
         if (ofCommands != null) {
             session.refuseQueued(new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, ofCommands));
         }
-        router.flush(nowMillis);
+        failCallsIfLost(denials);
+        awaitsCheck = !router.flush(isUsable, nowMillis);
+        if (denial == null && denials.ofLoss() == null && needsProbe()) {
+            history.probe(nowMillis);
+        }
         reads.flush(nowMillis);
         watches.flush(nowMillis);
         log.flush(nowMillis);
         for (int link = 0; link < links.size(); link++) {
             packReads(link);
         }
+    }
+
+    private void failCallsIfLost(Denials denials) {
+        String text = denials.ofLoss() != null ? denials.ofLoss() : history.loss();
+        if (text != null && loss == null) {
+            router.replaceSession(text + ". The command may have taken effect");
+            releases.onLogReplaced();
+            if (denials.ofLoss() == null) {
+                LOG.error("{}: all calls to one log fail, because {}", settings.name(), text);
+            }
+        }
+        loss = text;
+        if (text != null) {
+            ReadAnswer failure = PendingRead.loss(text);
+            session.refuseQueued(new CommandOutcome.Refused(CommandOutcome.Reason.NO_LEADER, text));
+            reads.abandon(read -> denials.ofLoss() != null || !history.isProbe(read), failure);
+            if (!watches.isEmpty()) {
+                watches.failAll(PendingRead.failureOf(failure));
+            }
+        }
+    }
+
+    private boolean needsProbe() {
+        return watches.takeOldAnswer()
+                || loss != null
+                || (awaitsCheck && (!sparesIdleLog || isBusy() || isClosing || !readyWaiters.isEmpty()));
     }
 
     private void packReads(int link) {
@@ -199,18 +264,25 @@ public final class LogClient implements RemoteReads.Port {
         FramePacker.packReads(requests, links.get(link).limits().frameBytesMax(), links.get(link)::send);
     }
 
-    /** Ends the waits of {@link PaxosClient#awaitReady} whose result is known. */
+    public boolean hasReadyWaiters() {
+        return !readyWaiters.isEmpty();
+    }
+
+    /** Ends the waits of {@link PaxosClient#awaitReady} whose result is known. A loss may end before the deadline. */
     public void completeReadyWaiters(Denials denials, BooleanSupplier isReady, long nowMillis) {
         if (readyWaiters.isEmpty()) {
             return;
         }
+        String lost = denials.ofLoss() != null || denial != null ? denials.ofLoss() : loss;
         for (ReadyWaiter waiter : readyWaiters) {
             if (denials.ofLogin() != null) {
                 waiter.onLoginRefused(denials.ofLogin());
-            } else if (isReady.getAsBoolean()) {
+            } else if (lost == null && (denial != null || !awaitsCheck) && isReady.getAsBoolean()) {
                 waiter.onReady();
             } else if (nowMillis >= waiter.deadlineMillis()) {
-                waiter.fail(Outcome.Reason.NO_LEADER, "no reachable node knows a leader: " + describeLinks.get());
+                waiter.fail(
+                        Outcome.Reason.NO_LEADER,
+                        lost != null ? lost : "no reachable node knows a leader: " + describeLinks.get());
             }
         }
         readyWaiters.removeIf(waiter -> waiter.failure().isDone());
@@ -223,7 +295,7 @@ public final class LogClient implements RemoteReads.Port {
         session.onClusterReplaced(change + " before the result arrived; the command may have taken effect");
         reported = ReportedRange.ALL;
         releases.onLogReplaced();
-        watches.onClusterReplaced();
+        history.onLogReplaced();
     }
 
     /** Fails all calls, because the log no longer exists. The links must be closed. */
@@ -236,6 +308,7 @@ public final class LogClient implements RemoteReads.Port {
 
     /** Refuses further commands, and closes the session after the submitted ones. */
     public void close() {
+        isClosing = true;
         session.close();
     }
 
@@ -261,6 +334,7 @@ public final class LogClient implements RemoteReads.Port {
         if (link.isIncoming()) {
             return;
         }
+        history.onOpened(index);
         selector.onOpened(index, link.node(), link.reportedLeader().node());
         reads.opened(
                 index,
@@ -283,6 +357,9 @@ public final class LogClient implements RemoteReads.Port {
         long now = settings.nowMillis();
         if (message instanceof ClientMessage.Results results) {
             reported = reported.after(results.results()); // an earlier home relies on it too
+            history.onResults(results.results());
+        } else if (message instanceof ClientMessage.Attached attached) {
+            history.onAttached(link, attached);
         }
         switch (message) {
             case ClientMessage.Answers answers -> {
@@ -329,8 +406,17 @@ public final class LogClient implements RemoteReads.Port {
         if (releases.take(read, answer)) {
             return;
         }
+        if (history.isProbe(read)) {
+            history.onProbed(read, answer, router.hasHome(), settings.nowMillis());
+            return;
+        }
         limiter.releaseRead();
-        ReadAnswer last = answer.equals(PendingRead.UNANSWERED) ? timeoutAnswer(read.level) : answer;
+        ReadAnswer last = answer.equals(PendingRead.UNANSWERED) ? timeoutAnswer(read.level()) : answer;
+        if (answer.status() == ReadStatus.ANSWERED) {
+            history.onAnswer(read, answer);
+            String lost = history.loss();
+            last = lost == null ? answer : PendingRead.loss(lost);
+        }
         if (read.transaction() != null) {
             read.withAnswer(last).run();
         } else if (completer.tryKeep(last.bytes().length)) {

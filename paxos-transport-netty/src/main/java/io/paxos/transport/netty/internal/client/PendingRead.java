@@ -8,6 +8,7 @@ import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.internal.base.admission.RefusalCause;
 import io.paxos.internal.base.admission.RefusalTexts;
+import io.paxos.internal.facade.SeenSlot;
 import io.paxos.internal.node.callback.HeapBudget;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.client.route.FollowedKey;
@@ -31,7 +32,7 @@ public final class PendingRead implements Call, Runnable {
     /** Replaces an answer that does not fit into the heap. */
     static final ReadAnswer NO_SPACE = refusal(ReadStatus.OVERLOADED, HeapBudget.RESULTS.describeRefusal());
 
-    final ReadLevel level;
+    private final ReadLevel requestedLevel;
     final byte[] query;
     private final long deadlineMillis;
     private final CompletableFuture<ReadResult<byte[]>> future;
@@ -40,6 +41,15 @@ public final class PendingRead implements Call, Runnable {
 
     /** Null unless the read waits for the outcome of this transaction. */
     private @Nullable Position transaction;
+
+    /** The level of the next attempt. It is stronger than the requested one if that could return an old state. */
+    private ReadLevel level;
+
+    /** The lowest slot that the caller may get. */
+    private long slotMin;
+
+    /** See {@link SeenSlot#unplacedWrite}. */
+    private long unplacedWrite;
 
     /** The request id of the last attempt, or 0. */
     private long attemptId;
@@ -53,6 +63,7 @@ public final class PendingRead implements Call, Runnable {
 
     public PendingRead(
             ReadLevel level, byte[] query, long deadlineMillis, CompletableFuture<ReadResult<byte[]>> future) {
+        this.requestedLevel = level;
         this.level = level;
         this.query = query;
         this.deadlineMillis = deadlineMillis;
@@ -88,6 +99,51 @@ public final class PendingRead implements Call, Runnable {
         attemptId = 0;
         lastFailedNode = NodeSelector.NONE;
         notBeforeMillis = Long.MIN_VALUE;
+    }
+
+    ReadLevel level() {
+        return level;
+    }
+
+    /** Lets a read of the present include everything that the client has seen in its log so far. */
+    void requireSeen(SeenSlot seen) {
+        if (transaction == null && requestedLevel.timeMicros() == 0) {
+            unplacedWrite = seen.unplacedWrite();
+            slotMin = seen.slot();
+            // An explicit slot may lie in the future, so only a node that has reached it may answer first.
+            level = unplacedWrite == 0 || requestedLevel.slot() > slotMin ? requestedLevel : ReadLevel.LINEARIZABLE;
+        }
+    }
+
+    long unplacedWrite() {
+        return unplacedWrite;
+    }
+
+    boolean isTooOld(ReadAnswer answer) {
+        return answer.status() == ReadStatus.ANSWERED && answer.slot() < slotMin;
+    }
+
+    /** Returns whether the answer is final, or needs another attempt at a stronger level. */
+    boolean accepts(ReadAnswer answer) {
+        return answer.status() != ReadStatus.ANSWERED
+                || (answer.slot() >= slotMin && unplacedWrite == 0)
+                || level.equals(ReadLevel.LINEARIZABLE);
+    }
+
+    /** Like {@link #accepts}, for the answer to an earlier attempt, which may have had the requested level. */
+    boolean acceptsLate(ReadAnswer answer) {
+        return !isTooOld(answer) && (unplacedWrite == 0 || requestedLevel.slot() <= slotMin);
+    }
+
+    /** Prepares the next attempt after an answer that was too old. A level that needs no leader stays without one. */
+    void strengthen() {
+        boolean needsNoLeader = level.kind() == ReadLevel.Kind.LOCAL || level.kind() == ReadLevel.Kind.AT_LEAST;
+        level = needsNoLeader && unplacedWrite == 0 ? ReadLevel.atLeast(slotMin) : ReadLevel.LINEARIZABLE;
+        attemptId = 0;
+    }
+
+    boolean isStrengthened() {
+        return !level.equals(requestedLevel);
     }
 
     long attemptId() {
@@ -174,6 +230,11 @@ public final class PendingRead implements Call, Runnable {
     /** Returns the answer for a client whose login is refused. No node sends a negative slot. */
     static ReadAnswer denial(String text) {
         return new ReadAnswer(0, ReadStatus.FAILED, -1, -1, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Returns the answer for a client whose cluster has lost what it has seen. */
+    static ReadAnswer loss(String text) {
+        return refusal(ReadStatus.FAILED, text);
     }
 
     static boolean isDenial(ReadAnswer failed) {

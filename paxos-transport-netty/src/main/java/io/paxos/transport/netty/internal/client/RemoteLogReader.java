@@ -6,6 +6,7 @@ import io.paxos.LogOrigin;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.internal.base.jvm.Futures;
+import io.paxos.internal.facade.MarkCheck;
 import io.paxos.internal.facade.PageReads;
 import io.paxos.internal.model.HoldName;
 import io.paxos.model.FoundingId;
@@ -22,10 +23,12 @@ public final class RemoteLogReader implements LogReader {
     private final ClientLoop loop;
     private final CallTarget target;
     private final ReaderBinding binding = new ReaderBinding();
+    private final RewindGuard rewinds;
 
     public RemoteLogReader(ClientLoop loop, CallTarget target) {
         this.loop = loop;
         this.target = target;
+        this.rewinds = new RewindGuard(loop::connectionCount, new MarkCheck(this::fetch, this::end), binding);
     }
 
     /** Returns whether a call has failed with an {@link io.paxos.OtherLogException}, or its key has another group. */
@@ -48,11 +51,15 @@ public final class RemoteLogReader implements LogReader {
 
     @Override
     public CompletableFuture<LogPage> read(Position from, Duration wait) {
+        PageReads.requireValid(from, wait);
+        return rewinds.guard(from, fetch(from, wait));
+    }
+
+    private CompletableFuture<LogPage> fetch(Position from, Duration wait) {
         return submit(newRead(from, wait)).future();
     }
 
     private LogCall.Read newRead(Position from, Duration wait) {
-        PageReads.requireValid(from, wait);
         long untilMillis = loop.settings.nowMillis() + wait.toMillis();
         long deadlineMillis = untilMillis + loop.settings.timeoutMillis();
         return new LogCall.Read(binding, from, untilMillis, deadlineMillis, new CompletableFuture<>());

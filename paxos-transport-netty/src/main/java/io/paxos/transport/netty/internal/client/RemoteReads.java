@@ -25,6 +25,9 @@ import java.util.function.Predicate;
  * leader as much as answering. Other reads go to the node with the fewest reads in flight. Consecutive reads go to the
  * same node as a group, because a node serves a group almost as fast as one read.
  *
+ * <p>If a node answers from an older state than the client has seen, the read is repeated at a stronger level. That
+ * attempt prefers the leader, which has the newest state.
+ *
  * <p>An attempt that has timed out can still complete its read. Behind a long apply queue, every attempt times out.
  *
  * <p>Not thread-safe. The caller passes the time in milliseconds.
@@ -133,6 +136,11 @@ final class RemoteReads {
             return;
         }
         nodes.get(read.node()).readsInFlight--;
+        if (!read.accepts(answer)) {
+            read.strengthen();
+            waiting.add(read);
+            return;
+        }
         ReadStatus status = answer.status();
         boolean retryable = status != ReadStatus.ANSWERED && FollowedKey.mayRepeat(read.key(), status);
         if (retryable && nowMillis < read.deadlineMillis()) {
@@ -144,10 +152,10 @@ final class RemoteReads {
         port.complete(read, answer);
     }
 
-    /** Every attempt was sent during the call, so its result is as valid as that of the latest one. */
+    /** Every attempt was sent during the call, so its result is valid, unless the read needs a stronger level. */
     private void onLateAnswer(ReadAnswer answer) {
         PendingRead read = timedOut.remove(answer.id());
-        if (read == null || answer.status() != ReadStatus.ANSWERED) {
+        if (read == null || answer.status() != ReadStatus.ANSWERED || !read.acceptsLate(answer)) {
             return;
         }
         if (inFlight.remove(read)) {
@@ -175,11 +183,11 @@ final class RemoteReads {
             }
             nodes.get(node).readsInFlight++;
             long id = inFlight.add(read);
-            read.sent(id, node, nowMillis + port.millisUntil(read.level));
+            read.sent(id, node, nowMillis + port.millisUntil(read.level()));
             int timeoutMillis = (int) Math.max(1, Math.min(Integer.MAX_VALUE, read.deadlineMillis() - nowMillis));
             Position transaction = read.transaction();
             if (transaction == null) {
-                port.send(node, new ReadRequest(id, read.level, timeoutMillis, read.query));
+                port.send(node, new ReadRequest(id, read.level(), timeoutMillis, read.query));
             } else {
                 port.send(node, new Await(id, transaction, Math.min(timeoutMillis, answerMillis)));
             }
@@ -196,7 +204,7 @@ final class RemoteReads {
     }
 
     private int choose(PendingRead read) {
-        if (needsLeaderConfirmation(read.level)
+        if ((needsLeaderConfirmation(read.level()) || read.isStrengthened())
                 && leaderIndex != NONE
                 && nodes.get(leaderIndex).readsInFlight < AT_LEADER_MAX
                 && isCandidate(leaderIndex, read)) {
@@ -286,11 +294,23 @@ final class RemoteReads {
 
     /** Completes all reads with this answer. */
     void abandon(ReadAnswer answer) {
-        inFlight.removeIf(read -> true, read -> port.complete(read, answer));
-        for (PendingRead read : waiting) {
+        abandon(read -> true, answer);
+    }
+
+    /** Completes the matching reads with this answer. */
+    void abandon(Predicate<PendingRead> filter, ReadAnswer answer) {
+        inFlight.removeIf(filter, read -> {
+            nodes.get(read.node()).readsInFlight--;
             port.complete(read, answer);
+        });
+        for (int left = waiting.size(); left > 0; left--) {
+            PendingRead read = waiting.remove();
+            if (filter.test(read)) {
+                port.complete(read, answer);
+            } else {
+                waiting.add(read);
+            }
         }
-        waiting.clear();
     }
 
     boolean isBusy() {

@@ -3,9 +3,9 @@ package io.paxos.transport.netty.internal.client;
 
 import io.paxos.PaxosException;
 import io.paxos.ReadRefusal;
+import io.paxos.internal.facade.SeenSlot;
 import io.paxos.model.HashSlotRange;
 import io.paxos.transport.netty.client.PaxosClient;
-import io.paxos.transport.netty.client.RemoteReadException;
 import io.paxos.transport.netty.internal.client.route.FollowedKey;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
@@ -36,7 +36,7 @@ final class RemoteWatches {
         /** The id of the open subscription, or 0. */
         private long id;
 
-        /** The slot (log index) of the last accepted answer, or 0. */
+        /** The slot (log index) that the next answer must reach. */
         private long slot;
 
         private long notBeforeMillis = Long.MIN_VALUE;
@@ -49,13 +49,18 @@ final class RemoteWatches {
     private final List<? extends NodeLink> links;
     private final NodeSelector selector;
     private final FutureCompleter completer;
+    private final SeenSlot seen;
     private final Map<RemoteWatch, WatchState> stateByWatch = new LinkedHashMap<>();
     private final Map<Long, WatchState> stateByRequestId = new HashMap<>();
     private int source = NONE;
     private boolean sourceFailed;
     private long lastId;
 
-    RemoteWatches(List<? extends NodeLink> links, NodeSelector selector, FutureCompleter completer) {
+    /** Whether a node has answered from an older state since the last {@link #takeOldAnswer}. */
+    private boolean hasOldAnswer;
+
+    RemoteWatches(List<? extends NodeLink> links, NodeSelector selector, FutureCompleter completer, SeenSlot seen) {
+        this.seen = seen;
         this.links = links;
         this.selector = selector;
         this.completer = completer;
@@ -95,7 +100,7 @@ final class RemoteWatches {
         return taken;
     }
 
-    void failAll(RemoteReadException failure) {
+    void failAll(PaxosException failure) {
         List.copyOf(stateByWatch.keySet()).forEach(watch -> fail(watch, failure));
     }
 
@@ -165,6 +170,7 @@ final class RemoteWatches {
             return;
         }
         state.id = --lastId;
+        state.slot = seen.slot();
         stateByRequestId.put(state.id, state);
         link.send(new ClientMessage.Subscribe(state.id, query));
     }
@@ -184,8 +190,10 @@ final class RemoteWatches {
             withdraw(state);
             state.notBeforeMillis = nowMillis + PAUSE_MILLIS;
             sourceFailed = true;
+            hasOldAnswer |= refusal == null;
         } else {
             state.slot = answer.slot();
+            seen.observe(answer.slot());
             state.watch.setConnected(true);
             if (state.watch.offer(PendingRead.resultOf(answer))) {
                 completer.add(state.watch::deliver);
@@ -199,9 +207,11 @@ final class RemoteWatches {
         }
     }
 
-    /** Forgets the slot (log index) of each watch's last answer, because the new cluster's slots may be lower. */
-    void onClusterReplaced() {
-        stateByWatch.values().forEach(state -> state.slot = 0);
+    /** Returns whether an answer has been too old since the last call. The log may then be rewound. */
+    boolean takeOldAnswer() {
+        boolean result = hasOldAnswer;
+        hasOldAnswer = false;
+        return result;
     }
 
     void abandon() {

@@ -16,6 +16,7 @@ import io.paxos.transport.netty.internal.wire.FramePacker;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,12 +73,18 @@ final class SessionRouter implements ClientSession.Port {
         return SessionUser.isReserved(new SessionId(0, bits)) ? ~bits : bits;
     }
 
-    /** Selects the home node. Queues all commands that are ready to send on the connection to that node. */
-    void flush(long nowMillis) {
+    /**
+     * Selects the home node. Queues all commands that are ready to send on the connection to that node.
+     *
+     * @param isUsable whether the session may move to a link
+     * @return false if the session waits, because the best link is not usable
+     */
+    boolean flush(IntPredicate isUsable, long nowMillis) {
         if (denial != null) {
             session.refuseQueued(new CommandOutcome.Refused(CommandOutcome.Reason.INVALID, denial));
         }
-        int next = selector.choose(home, nowMillis);
+        int best = selector.choose(home, nowMillis);
+        int next = best == home || best == NONE || isUsable.test(best) ? best : NONE;
         if (next != home) {
             LOG.debug("{}: the session moves to {}", settings.name(), next == NONE ? "no node" : links.get(next));
             disconnect();
@@ -89,6 +96,17 @@ final class SessionRouter implements ClientSession.Port {
         }
         session.flush(nowMillis);
         packCommands();
+        return next == best;
+    }
+
+    boolean hasHome() {
+        return home != NONE;
+    }
+
+    /** Leaves the home, and begins a new session. Commands in flight end as unknown. */
+    void replaceSession(String detail) {
+        disconnect();
+        session.onClusterReplaced(detail);
     }
 
     private void packCommands() {

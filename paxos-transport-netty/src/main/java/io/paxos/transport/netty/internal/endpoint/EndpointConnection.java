@@ -80,6 +80,9 @@ public final class EndpointConnection extends ByteToMessageDecoder {
 
     private boolean busyPongScheduled;
 
+    /** Whether the client was welcomed before the node had a cluster, and so lacks its id. */
+    private boolean lacksFounding;
+
     public EndpointConnection(EndpointContext endpoint) {
         this.endpoint = endpoint;
         this.handshake = new EndpointHandshake(endpoint, this::onHandshakeFailed);
@@ -260,7 +263,8 @@ public final class EndpointConnection extends ByteToMessageDecoder {
             clientFrameBytesMax = Math.max(hello.frameBytesMax(), ClientCodec.HELLO_BYTES_MAX);
             LOG.debug("{}: client '{}' is connected from {}", endpoint.name(), clientName, remote);
             FoundingId founding = endpoint.gateway.founding();
-            if (!founding.isNone()) {
+            lacksFounding = founding.isNone();
+            if (!lacksFounding) {
                 frames.add(new ClientMessage.Founded(founding));
             }
             if (endpoint.guard != null) {
@@ -436,6 +440,12 @@ public final class EndpointConnection extends ByteToMessageDecoder {
     }
 
     private void sendUpdates() {
+        // The first leader causes an update. Only a new handshake can report the id to clients of all releases.
+        if (lacksFounding
+                && state == State.SERVING
+                && !endpoint.gateway.founding().isNone()) {
+            refuse(Reason.CLOSING, endpoint.gateway.node() + " now belongs to a cluster; connect again");
+        }
         try {
             ResponsePacker answers =
                     new ResponsePacker(frames, clientFrameBytesMax, endpoint.gateway.agreedTimeMillis());

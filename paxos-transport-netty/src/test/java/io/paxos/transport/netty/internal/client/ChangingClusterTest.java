@@ -50,6 +50,7 @@ class ChangingClusterTest {
     void configure() {
         cluster.sharesAddresses = true;
         restored.name = "restored";
+        restored.skippedSlots = 1L << 40;
     }
 
     @AfterEach
@@ -140,14 +141,62 @@ class ChangingClusterTest {
     }
 
     @Test
-    void aClusterThatWasFoundedAgainIsFollowed() throws Exception {
+    void aRestoreUnderTheSameNameIsFollowed() throws Exception {
         foundBothUnderOneName();
+        restored.founding = new FoundingId(-2, 2);
         NettyClientEndpoint first = serve(cluster.node(1), port);
         execute("a").get();
         first.close();
         serve(restored.node(1), port);
         until("a command is applied", () -> execute("b").join() instanceof Outcome.Done);
         assertEquals(List.of("b"), restored.effects());
+    }
+
+    /** Its slots are higher, as in a busy cluster, so only its id shows that it began empty. */
+    @Test
+    void aClusterThatWasFoundedAgainGetsNoCommands() throws Exception {
+        foundBothUnderOneName();
+        NettyClientEndpoint first = serve(cluster.node(1), port);
+        execute("a").get();
+        first.close();
+        serve(restored.node(1), port);
+
+        until("the reason", () -> execute("b").join().toString().contains("another cluster, which began empty"));
+        assertEquals(0, restored.node(1).submitted.get());
+    }
+
+    @Test
+    void aClientThatConnectsBeforeTheFoundingLearnsOfIt() throws Exception {
+        NettyClientEndpoint first = serve(cluster.node(1), port);
+        client.awaitReady(TIMEOUT);
+        foundBothUnderOneName();
+        cluster.leads(1);
+        execute("a").get();
+        first.close();
+        serve(restored.node(1), port);
+
+        until("the reason", () -> execute("b").join().toString().contains("another cluster, which began empty"));
+        assertEquals(List.of("a"), cluster.effects());
+        assertEquals(0, restored.node(1).submitted.get());
+    }
+
+    /** A node of release 0.6.0 would never report its founding on that connection. */
+    @Test
+    void aNodeWithoutAFoundingIsNotUsedOnceTheClientKnowsOne() throws Exception {
+        foundBothUnderOneName();
+        restored.founding = FoundingId.NONE;
+        NettyClientEndpoint first = serve(cluster.node(1), port);
+        execute("a").get();
+        first.close();
+        serve(restored.node(1), port);
+
+        until(
+                "the reason",
+                () -> client.execute(new byte[1], Duration.ofMillis(20))
+                        .join()
+                        .toString()
+                        .contains("it has no data of cluster fake"));
+        assertEquals(0, restored.node(1).submitted.get());
     }
 
     private void foundBothUnderOneName() {

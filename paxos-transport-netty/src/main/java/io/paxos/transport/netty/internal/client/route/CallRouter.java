@@ -7,6 +7,7 @@ import io.paxos.internal.node.client.ClientRefusals;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.client.CommandOutcome.Refused;
 import io.paxos.internal.node.client.PendingCommand;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.client.Call;
 import io.paxos.transport.netty.internal.client.ClientSettings;
@@ -67,6 +68,7 @@ public final class CallRouter {
     private final LogClient root;
     private final BooleanSupplier isRootReady;
     private final RouteLoader routes;
+    private final ClusterHistory history;
     private final RouteQueries queries;
     private final GroupCalls groupCalls;
     private final KeyRouter keyRouter;
@@ -92,6 +94,7 @@ public final class CallRouter {
         this.rootLimiter = new InFlightLimiter(settings);
         this.root = new LogClient(settings, links, rootLimiter, completer, hosts::describe);
         this.routes = new RouteLoader(hosts, settings.nowMillis());
+        this.history = new ClusterHistory(settings.name());
         this.queries = new RouteQueries(routes, hosts, rootLimiter, completer);
         this.groupCalls = new GroupCalls(settings, routes, this::use);
         this.keyRouter = groupCalls.router;
@@ -187,6 +190,14 @@ public final class CallRouter {
             command.complete(ClientRefusals.CLOSED);
         } else {
             keyRouter.submitToGroup(group, command, settings.nowMillis());
+        }
+    }
+
+    /** Lets the later reads of a group include a write whose slot is unknown. */
+    void onUnplacedWrite(int group) {
+        LogClient log = use(group);
+        if (log != null) {
+            log.seen().onUnplacedWrite();
         }
     }
 
@@ -293,9 +304,13 @@ public final class CallRouter {
     }
 
     /** Passes the due messages of all logs to the connections. */
-    public void flush(Denials denials, long nowMillis) {
+    public void flush(Denials ofAccess, long nowMillis) {
+        String loss = history.isForeign() ? history.loss() : routes.loss();
+        Denials denials = ofAccess.withLoss(loss);
         if (denials.ofLogin() != null) {
             denyParked(denials.ofLogin());
+        } else if (loss != null) {
+            refuseParked(loss);
         }
         var _ = keyRouter.run(nowMillis);
         if (isClosing
@@ -306,7 +321,10 @@ public final class CallRouter {
             groups.values().forEach(this::markChanged);
         }
         root.flush(hasGroups() ? denials.withLog(denialOfRoot()) : denials, nowMillis);
-        root.completeReadyWaiters(denials, isRootReady, nowMillis);
+        if (root.hasReadyWaiters()) {
+            root.completeReadyWaiters(
+                    loss == null ? denials.withLoss(lossOfAnyGroup()) : denials, isRootReady, nowMillis);
+        }
         if (haveConnectionsChanged && hasGroups()) {
             haveConnectionsChanged = false;
             hosts.update();
@@ -319,7 +337,7 @@ public final class CallRouter {
         }
         queries.flush(mode == Mode.ONE_LOG, denials, nowMillis);
         if (hasGroups()) {
-            routes.flush(!parked.isEmpty() || !queries.isEmpty(), nowMillis);
+            routes.flush(!parked.isEmpty() || !queries.isEmpty(), history.isForeign(), nowMillis);
         }
     }
 
@@ -335,6 +353,20 @@ public final class CallRouter {
                 deny(next.call, loginRefusal);
             }
         }
+    }
+
+    private void refuseParked(String loss) {
+        for (Parked next = parked.poll(); next != null; next = parked.poll()) {
+            refuse(next.call, Reason.NO_LEADER, loss);
+        }
+    }
+
+    private @Nullable String lossOfAnyGroup() {
+        return groups.values().stream()
+                .map(group -> group.log.loss())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     public boolean isBusy() {
@@ -376,7 +408,17 @@ public final class CallRouter {
         return mode == Mode.UNKNOWN || isHost == hasGroups();
     }
 
-    public void onAdmitted(boolean isHost) {
+    /** See {@link ClusterHistory#isReturnOf}. */
+    public boolean isReturnOf(FoundingId founding) {
+        return history.isReturnOf(founding);
+    }
+
+    public void onAdmitted(FoundingId founding, boolean isHost) {
+        history.onAdmitted(
+                founding,
+                isHost,
+                root.seen().slot() > 0 || anyGroup(log -> log.seen().slot() > 0));
+        routes.onConnected();
         haveConnectionsChanged = true;
         if (mode == Mode.UNKNOWN) {
             mode = isHost ? Mode.GROUPS : Mode.ONE_LOG;
@@ -384,7 +426,7 @@ public final class CallRouter {
                 oneLogCalls
                         .takeKeyed(denialOfRoot())
                         .forEach(call -> parked.add(new Parked(call, routes.lastConfirmation())));
-            } else {
+            } else if (!history.isForeign()) {
                 List.copyOf(groups.keySet()).forEach(this::delete);
             }
             sweepParked(next -> route(next.call));
@@ -421,6 +463,10 @@ public final class CallRouter {
 
     public void onRoutes(Routes answer) {
         haveConnectionsChanged = true;
+        if (!history.accepts(answer)) {
+            routes.onForeignRoutes();
+            return;
+        }
         boolean isSameCluster = routes.table() != null;
         RouteTable next = routes.onRoutes(answer);
         if (next != null) {

@@ -84,6 +84,9 @@ public final class ClientTransactions implements TransactionBuilder.Runner {
         openCount.incrementAndGet();
         execute(() -> run.start(timeoutMillis, outcome -> {
             limiter.releaseCommand(reservedBytes);
+            if (!hasEnded) {
+                run.groupsWrittenBy(outcome).forEach(calls::onUnplacedWrite);
+            }
             openCount.decrementAndGet();
             completer.add(() -> completion.accept(outcome));
         }));

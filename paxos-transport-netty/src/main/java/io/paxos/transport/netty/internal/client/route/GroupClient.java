@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.internal.client.route;
 
 import io.paxos.internal.base.log.Loggers;
+import io.paxos.internal.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.NodeId;
@@ -87,6 +88,9 @@ final class GroupClient {
             String change = "group " + next.number() + " was restored";
             LOG.warn("{}: starting a new session, because {}", settings.name(), change);
             onLogReplaced(change);
+            if (!Founding.isOfRestore(next.founding())) {
+                log.seen().forget(); // The same cluster has deleted the group, and has created it again.
+            }
         }
         if (!next.founding().isNone()) {
             founding = next.founding();

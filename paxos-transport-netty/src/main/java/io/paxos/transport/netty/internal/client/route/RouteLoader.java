@@ -2,11 +2,17 @@
 package io.paxos.transport.netty.internal.client.route;
 
 import io.paxos.transport.netty.internal.client.NodeConnection;
+import io.paxos.transport.netty.internal.client.RewindVerdict;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Routes;
 import io.paxos.transport.netty.internal.wire.ClientMessage.RoutesWanted;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the connected hosts in turn for newer routes. Runs on the event loop. */
+/**
+ * Asks the connected hosts in turn for newer routes. Runs on the event loop.
+ *
+ * <p>After each new connection, it confirms its routes. A lower revision shows that the hosts were rewound, perhaps to
+ * the time before a split.
+ */
 final class RouteLoader {
     private static final int POLL_MILLIS = 500;
     private static final int PAUSE_MILLIS_MIN = 20;
@@ -29,6 +35,14 @@ final class RouteLoader {
 
     private boolean isConfirmationWanted;
 
+    private final RewindVerdict verdict = new RewindVerdict();
+
+    /** The known revision when the latest such request was sent. */
+    private long revisionMin;
+
+    /** Whether a host has connected since the last confirmation. */
+    private boolean hasNewConnection;
+
     RouteLoader(HostConnections hosts, long nowMillis) {
         this.hosts = hosts;
         this.lastAskedMillis = nowMillis - POLL_MILLIS;
@@ -44,12 +58,30 @@ final class RouteLoader {
     void reset() {
         table = null;
         isAnswered = false;
+        revisionMin = 0;
+        hasNewConnection = false;
+        verdict.reset();
+    }
+
+    void onConnected() {
+        hasNewConnection = table != null;
+    }
+
+    /** Returns how the hosts have lost routes that the client has seen, or null. */
+    @Nullable
+    String loss() {
+        return verdict.loss();
+    }
+
+    /** Records an answer that the client may not use. */
+    void onForeignRoutes() {
+        isAnswered = true;
     }
 
     /** Returns why there are no routes yet. */
     String describeAbsence() {
         return isAnswered
-                ? "the hosts know no groups yet; they are starting, or have not planned them"
+                ? "the hosts know no groups yet; they are starting, or have not planned or restored them"
                 : "no host has sent the routes of the groups in time";
     }
 
@@ -76,13 +108,15 @@ final class RouteLoader {
      * Sends the requests that are due.
      *
      * @param needsConfirmation whether a call addresses a group that the routes lack
+     * @param isForeign whether the hosts lack the client's history, which can last long
      */
-    void flush(boolean needsConfirmation, long nowMillis) {
+    void flush(boolean needsConfirmation, boolean isForeign, long nowMillis) {
         RouteTable known = table;
-        int pauseMillis = isUrgent || known == null ? PAUSE_MILLIS_MIN : POLL_MILLIS;
+        int pauseMillis = (isUrgent || known == null) && !(isForeign && isAnswered) ? PAUSE_MILLIS_MIN : POLL_MILLIS;
         boolean isPollDue = nowMillis - lastAskedMillis >= pauseMillis;
-        boolean isConfirmationDue =
-                (needsConfirmation || isConfirmationWanted) && known != null && nowMillis >= confirmationDueMillis;
+        boolean isConfirmationDue = (needsConfirmation || isConfirmationWanted || hasNewConnection || loss() != null)
+                && known != null
+                && nowMillis >= confirmationDueMillis;
         NodeConnection host = isPollDue || isConfirmationDue ? hosts.nextOpen() : null;
         if (host == null) {
             return;
@@ -95,6 +129,7 @@ final class RouteLoader {
         }
         if (isConfirmationDue) {
             isConfirmationWanted = false;
+            revisionMin = revision;
             confirmationDueMillis = nowMillis + POLL_MILLIS;
             host.send(new RoutesWanted(revision, ++lastConfirmation));
         }
@@ -104,14 +139,26 @@ final class RouteLoader {
     @Nullable
     RouteTable onRoutes(Routes routes) {
         if (routes.confirmation() == lastConfirmation) {
-            confirmationDueMillis = Long.MIN_VALUE;
+            onCurrentRevision(routes.revision());
         }
         isAnswered = true;
         RouteTable known = table;
-        if (routes.hosts().isEmpty() || (known != null && routes.revision() <= known.revision)) {
+        if (routes.hosts().isEmpty() || loss() != null || (known != null && routes.revision() <= known.revision)) {
             return null;
         }
         table = new RouteTable(routes);
         return table;
+    }
+
+    private void onCurrentRevision(long revision) {
+        if (loss() != null) {
+            verdict.onAnswer(revision, hasNewConnection, revisionMin);
+        } else if (revision < revisionMin) {
+            verdict.onLost("its placement has revision " + revision + ", but had reached " + revisionMin, revision);
+        }
+        hasNewConnection = false;
+        if (loss() == null) {
+            confirmationDueMillis = Long.MIN_VALUE;
+        }
     }
 }

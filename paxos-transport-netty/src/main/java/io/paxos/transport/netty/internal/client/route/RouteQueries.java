@@ -49,6 +49,10 @@ final class RouteQueries {
             refuse(each -> true, Reason.INVALID, denial);
             return;
         }
+        if (denials.ofLoss() != null) {
+            refuse(each -> true, Reason.NO_LEADER, denials.ofLoss());
+            return;
+        }
         RouteTable table = routes.table();
         if (table != null) {
             complete(each -> !each.query.needsConfirmation(), table);

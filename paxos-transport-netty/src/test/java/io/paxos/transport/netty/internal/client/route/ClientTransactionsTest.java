@@ -21,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Accounts;
+import io.paxos.ReadLevel;
 import io.paxos.internal.facade.GroupGateways;
 import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.group.exchange.ExchangeCodec;
@@ -141,6 +142,31 @@ class ClientTransactionsTest {
         var refused = assertInstanceOf(TransactionOutcome.Refused.class, outcome.join());
         assertEquals(reason, refused.reason(), refused.detail());
         assertTrue(refused.detail().contains(detail), refused.detail());
+    }
+
+    /** Consecutive weak reads go to the hosts in turn, and the cut-off one lacks the transaction. */
+    @Test
+    void weakReadsSeeTheClientsOwnTransaction() throws IOException {
+        start(3, endpoint -> {});
+        PaxosClient client = connect();
+        assertEquals(List.of(1L, 1L), balancesIn(deposit(client, 1, 1).commit()));
+        List<Object> leaders = List.of(hosts.hostOf(hosts.leader(1)), hosts.hostOf(hosts.leader(2)));
+        hosts.isolate(hosts.hosts().stream()
+                .filter(host -> !leaders.contains(host))
+                .findFirst()
+                .orElseThrow());
+
+        for (long balance = 2; balance <= 4; balance++) {
+            assertEquals(
+                    List.of(balance, balance), balancesIn(deposit(client, 1, 1).commit()));
+            for (int read = 0; read < 4; read++) {
+                byte[] answer = client.forKey(BOB)
+                        .query(ReadLevel.LOCAL, get(BOB))
+                        .join()
+                        .value();
+                assertEquals(balance, Accounts.balanceIn(answer));
+            }
+        }
     }
 
     @Test

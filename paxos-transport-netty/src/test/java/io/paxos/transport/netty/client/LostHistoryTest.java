@@ -1,0 +1,382 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.transport.netty.client;
+
+import static io.paxos.transport.netty.client.SocketHosts.LOOPBACK;
+import static io.paxos.transport.netty.client.SocketHosts.TIMEOUT;
+import static io.paxos.transport.netty.client.SocketHosts.answer;
+import static io.paxos.transport.netty.client.SocketHosts.bytesOf;
+import static io.paxos.transport.netty.client.SocketHosts.increment;
+import static io.paxos.transport.netty.client.SocketHosts.numberOf;
+import static io.paxos.transport.netty.internal.member.Fixtures.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.Backup;
+import io.paxos.BackupListener;
+import io.paxos.LogPage;
+import io.paxos.LogReader;
+import io.paxos.NoLeaderException;
+import io.paxos.OtherLogException;
+import io.paxos.Outcome;
+import io.paxos.PaxosException;
+import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
+import io.paxos.StateMachine;
+import io.paxos.Watch;
+import io.paxos.model.ClusterId;
+import io.paxos.model.Entry;
+import io.paxos.model.NodeId;
+import io.paxos.model.Position;
+import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A client keeps running, while the volume of its only node or host is replaced. */
+@Tag("slow")
+@Timeout(120)
+class LostHistoryTest {
+    private static final byte[] ONE = bytesOf(1);
+    private static final Duration SHORT = Duration.ofMillis(50);
+    private static final String LOSS = "the cluster has lost what this client has seen: ";
+    private static final String EMPTY = LOSS + "its nodes now belong to another cluster, which began empty";
+    private static final String REWOUND = LOSS + "its log ends at slot ";
+
+    private final int port = Ports.free();
+    private final Deque<AutoCloseable> running = new ArrayDeque<>();
+    private PaxosClient client;
+
+    @TempDir
+    private Path root;
+
+    private static final class Count implements StateMachine {
+        private long count;
+
+        @Override
+        public byte[] apply(Entry entry) {
+            return bytesOf(++count);
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            return bytesOf(count);
+        }
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        client.close(Duration.ZERO);
+        stopNode();
+    }
+
+    // ---- one log ----
+
+    @Test
+    void anEmptyClusterGetsNoCallsUntilTheVolumeReturns() throws Exception {
+        connect(builder -> builder.cluster("shop"));
+        serve(startNode("shop", "data"));
+        assertEquals(1, increment(client));
+        Watch watch = client.watch(ONE, result -> {});
+
+        PaxosNode empty = startNode("shop", "unmounted");
+        write(empty, 20);
+        serve(empty);
+        assertAllCallsFail(client, watch, EMPTY);
+        assertEquals(
+                20, numberOf(empty.query(ReadLevel.LINEARIZABLE, ONE).join().value()));
+
+        serve(startNode("shop", "data"));
+        client.awaitReady(TIMEOUT);
+        assertEquals(2, increment(client));
+    }
+
+    @Test
+    void aRewoundLogStaysRefusedWhenItGrowsAndUntilTheVolumeReturns() throws Exception {
+        Watch watch = writeAfterASnapshot();
+
+        PaxosNode rewound = startNode("shop", "snapshot");
+        serve(rewound);
+        assertAllCallsFail(client, watch, REWOUND);
+        write(rewound, 30);
+        assertNotReady(client, REWOUND, Duration.ofSeconds(1));
+        assertEquals(
+                31, numberOf(rewound.query(ReadLevel.LINEARIZABLE, ONE).join().value()));
+
+        serve(startNode("shop", "data"));
+        client.awaitReady(TIMEOUT);
+        assertEquals(12, increment(client));
+    }
+
+    @Test
+    void theSessionRevealsARewoundLogThatOthersHaveFilled() throws Exception {
+        Watch watch = writeAfterASnapshot();
+        watch.close();
+
+        PaxosNode rewound = startNode("shop", "snapshot");
+        write(rewound, 30);
+        serve(rewound);
+
+        String reason = LOSS + "its log lacks 10 acknowledged commands";
+        until("the reason", () -> client.execute(ONE, SHORT).join().toString().contains(reason));
+        assertEquals(
+                31, numberOf(rewound.query(ReadLevel.LINEARIZABLE, ONE).join().value()));
+    }
+
+    @Test
+    void aReaderStopsAtARewoundLogThatOthersHaveFilled() throws Exception {
+        writeAfterASnapshot().close();
+        LogReader reader = client.reader();
+        Position paused = read(reader, Position.FIRST, 11);
+        PaxosNode restarted = startNode("shop", "data");
+        write(restarted, 1);
+        serve(restarted);
+        Position reached = read(reader, paused, 1);
+
+        PaxosNode rewound = startNode("shop", "snapshot");
+        write(rewound, 30);
+        serve(rewound);
+
+        assertThrows(OtherLogException.class, () -> reader.readAndWait(reached, TIMEOUT));
+        read(client.reader(), Position.FIRST, 31);
+    }
+
+    /** Reads exactly this number of entries, and returns the next position. */
+    private static Position read(LogReader reader, Position from, int entries) throws InterruptedException {
+        LogPage page = reader.readAndWait(from, TIMEOUT);
+        int left = entries - page.entries().size();
+        assertTrue(left >= 0 && left < entries, page::toString);
+        return left == 0 ? page.next() : read(reader, page.next(), left);
+    }
+
+    @Test
+    void aRestoreIsFollowedAlsoAfterALoss() throws Exception {
+        writeAfterASnapshot().close();
+        serve(startNode("shop", "unmounted"));
+        until("the loss", () -> client.execute(ONE, SHORT).join().toString().contains(EMPTY));
+        stopNode();
+
+        Backup.restore(root.resolve("snapshot"), root.resolve("restored"), new ClusterId("shop-2"), new NodeId(1));
+        serve(startNode("shop-2", "restored"));
+
+        client.awaitReady(TIMEOUT);
+        assertEquals(1, numberOf(client.query(ReadLevel.LOCAL, ONE).join().value()));
+        assertEquals(2, increment(client));
+    }
+
+    /** Leaves 1 command in the volume {@code snapshot}, and 11 in {@code data}. */
+    private Watch writeAfterASnapshot() throws Exception {
+        connect(builder -> {});
+        serve(startNode("shop", "data"));
+        increment(client);
+        stopNode();
+        copy(root.resolve("data"), root.resolve("snapshot"));
+        serve(startNode("shop", "data"));
+        for (int count = 2; count <= 11; count++) {
+            assertEquals(count, increment(client));
+        }
+        return client.watch(ONE, result -> {});
+    }
+
+    // ---- groups ----
+
+    @Test
+    void emptyHostsGetNoCallsUntilTheirVolumesReturn() throws Exception {
+        try (SocketHosts hosts = startHosts()) {
+            assertEquals(answer(1, 1), increment(client.log(1)));
+            Watch watch = client.log(1).watch(ONE, result -> {});
+
+            replaceVolume(hosts, "data", null);
+            hosts.startHost(1);
+            assertAllCallsFail(client.log(1), watch, EMPTY);
+            assertTrue(client.log(2).execute(ONE).join().toString().contains(EMPTY), "a group that was never used");
+            assertNotReady(client, EMPTY, SHORT);
+
+            replaceVolume(hosts, "unmounted", "data");
+            hosts.startHost(1);
+            client.awaitReady(TIMEOUT);
+            assertEquals(answer(1, 2), increment(client.log(1)));
+        }
+    }
+
+    @Test
+    void aRewoundGroupGetsNoCallsUntilItsVolumeReturns() throws Exception {
+        try (SocketHosts hosts = startHosts()) {
+            increment(client.log(1));
+            snapshotAndRestart(hosts);
+            for (int count = 2; count <= 11; count++) {
+                assertEquals(answer(1, count), increment(client.log(1)));
+            }
+            Watch watch = client.log(1).watch(ONE, result -> {});
+
+            replaceVolume(hosts, "data", "snapshot");
+            hosts.startHost(1);
+            assertAllCallsFail(client.log(1), watch, LOSS);
+            assertNotReady(client, LOSS, SHORT);
+
+            replaceVolume(hosts, "rewound", "data");
+            hosts.startHost(1);
+            client.awaitReady(TIMEOUT);
+            assertEquals(answer(1, 12), increment(client.log(1)));
+        }
+    }
+
+    @Test
+    void hostsThatReturnToTheTimeBeforeASplitGetNoCalls() throws Exception {
+        try (SocketHosts hosts = startHosts()) {
+            increment(client.log(1));
+            snapshotAndRestart(hosts);
+            assertEquals(3, hosts.host(1).splitGroup(1, TIMEOUT));
+            until(
+                    "the client knows the child",
+                    () -> client.groupNumbers().join().equals(List.of(1, 2, 3)));
+            increment(client.log(3));
+            Watch watch = client.log(3).watch(ONE, result -> {});
+
+            replaceVolume(hosts, "data", "snapshot");
+            hosts.startHost(1);
+
+            assertAllCallsFail(client.log(3), watch, LOSS + "its placement has revision ");
+        }
+    }
+
+    @Test
+    void aRestoreOfAllGroupsIsFollowed() throws Exception {
+        try (SocketHosts hosts = startHosts()) {
+            increment(client.log(1));
+            increment(client.log(2));
+            snapshotAndRestart(hosts);
+            assertEquals(answer(1, 2), increment(client.log(1)));
+
+            replaceVolume(hosts, "data", null);
+            hosts.startHost(1, host -> host.cluster("test-2").restoring(true));
+            hosts.host(1).awaitReady(TIMEOUT);
+            hosts.host(1).restoreStoppedGroups(root.resolve("snapshot"), new BackupListener() {}, TIMEOUT);
+
+            assertEquals(
+                    answer(1, 1),
+                    numberOf(client.log(1)
+                            .query(ReadLevel.LINEARIZABLE, ONE, TIMEOUT)
+                            .join()
+                            .value()));
+            assertEquals(answer(1, 2), increment(client.log(1)));
+            assertEquals(answer(2, 2), increment(client.log(2)));
+        }
+    }
+
+    private SocketHosts startHosts() throws IOException {
+        connect(builder -> {});
+        return new SocketHosts(root.resolve("hosts"), 1, 2, 1).clientPort(port).start();
+    }
+
+    private void snapshotAndRestart(SocketHosts hosts) throws IOException {
+        hosts.stop(1);
+        copy(hosts.cluster.directory(1), root.resolve("snapshot"));
+        hosts.startHost(1);
+        hosts.host(1).awaitReady(TIMEOUT);
+    }
+
+    /** @param next null for an empty volume */
+    private void replaceVolume(SocketHosts hosts, String keptAs, String next) throws IOException {
+        hosts.stop(1);
+        Path directory = hosts.cluster.directory(1);
+        Files.move(directory, root.resolve(keptAs));
+        if (next != null) {
+            Files.move(root.resolve(next), directory);
+        }
+    }
+
+    // ---- shared ----
+
+    private static void assertAllCallsFail(PaxosClient log, Watch watch, String reason) {
+        assertFails(watch.ended(), reason);
+        assertFails(log.query(ReadLevel.LINEARIZABLE, ONE), reason);
+        assertFails(log.query(ReadLevel.LOCAL, ONE), reason);
+        assertFails(log.watch(ONE, result -> {}).ended(), reason);
+        Outcome.Refused refused =
+                assertInstanceOf(Outcome.Refused.class, log.execute(ONE).join());
+        assertEquals(Outcome.Reason.NO_LEADER, refused.reason());
+        assertTrue(refused.detail().startsWith(reason), refused::detail);
+        assertNotReady(log, reason, SHORT);
+    }
+
+    private static void assertNotReady(PaxosClient log, String reason, Duration wait) {
+        String message = assertThrows(NoLeaderException.class, () -> log.awaitReady(wait))
+                .getMessage();
+        assertTrue(message.startsWith(reason), message);
+    }
+
+    private static void assertFails(CompletableFuture<?> call, String reason) {
+        PaxosException failure = assertInstanceOf(
+                PaxosException.class,
+                assertThrows(CompletionException.class, call::join).getCause());
+        assertTrue(failure.getMessage().contains(reason) && failure.isTransient(), failure::toString);
+    }
+
+    private void connect(Consumer<PaxosClientBuilder> settings) {
+        PaxosClientBuilder builder = PaxosClient.builder()
+                .address(LOOPBACK, port)
+                .timeout(TIMEOUT)
+                .retry(Duration.ofMillis(5), Duration.ofMillis(20));
+        settings.accept(builder);
+        client = builder.connect();
+    }
+
+    /** Stops the previous node first. */
+    private PaxosNode startNode(String cluster, String volume) throws Exception {
+        stopNode();
+        PaxosNode node = PaxosNode.builder()
+                .cluster(cluster)
+                .node("n1")
+                .voters("n1")
+                .directory(root.resolve(volume))
+                .formatIfEmpty(true)
+                .transport(NettyTransport.builder().bind(LOOPBACK, 0).build())
+                .stateMachine(new Count())
+                .start();
+        running.push(node);
+        return node;
+    }
+
+    private void serve(PaxosNode node) throws IOException {
+        running.push(NettyClientEndpoint.on(LOOPBACK, port)
+                .gateway(node.clients())
+                .logReads(true)
+                .start());
+    }
+
+    private void stopNode() throws Exception {
+        while (!running.isEmpty()) {
+            running.pop().close();
+        }
+    }
+
+    private static void write(PaxosNode node, int commands) {
+        for (int i = 0; i < commands; i++) {
+            node.submitAndWait(ONE, TIMEOUT);
+        }
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+}
