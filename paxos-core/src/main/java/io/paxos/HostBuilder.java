@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>A first program needs six setters:</b> {@link #cluster(String) cluster}, {@link #node(String) node},
  * {@link #hosts(String...) hosts}, {@link #groups}, {@link #directory} and {@link #transport}. The state machines come
- * from {@link PaxosHost#builder}. The first start of a new cluster also needs {@link #formatIfEmpty}.
+ * from {@link PaxosHost#builder}. On loopback, a new cluster also needs {@link #formatIfEmpty}.
  *
  * <p>All other settings have defaults:
  *
@@ -67,7 +67,10 @@ public final class HostBuilder<M extends StateMachine> {
 
     final Map<NodeId, String> zones = new TreeMap<>();
     int replicas = 3;
-    boolean formatIfEmpty;
+
+    @Nullable
+    Boolean formatIfEmpty;
+
     boolean join;
     boolean restoring;
     boolean witness;
@@ -156,7 +159,7 @@ public final class HostBuilder<M extends StateMachine> {
         return this;
     }
 
-    /** Allows a first start on an empty directory, as {@link NodeBuilder#formatIfEmpty} does. */
+    /** Overrides what the host does with an empty directory, as {@link NodeBuilder#formatIfEmpty} does. */
     public HostBuilder<M> formatIfEmpty(boolean formatIfEmpty) {
         this.formatIfEmpty = formatIfEmpty;
         return this;

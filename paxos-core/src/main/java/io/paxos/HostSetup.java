@@ -9,6 +9,7 @@ import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.host.HostConfiguration;
 import io.paxos.internal.facade.host.HostDirectory;
 import io.paxos.internal.facade.node.CheckedConfiguration;
+import io.paxos.internal.facade.node.FirstStart;
 import io.paxos.internal.facade.node.ListenerPair;
 import io.paxos.internal.host.HostSettings;
 import io.paxos.internal.host.agent.AgentSettings;
@@ -79,7 +80,7 @@ final class HostSetup implements HostConfiguration.Nodes {
     private final NodeId node;
     private final Path directory;
     private final Transport transport;
-    private final boolean formatIfEmpty;
+    private final @Nullable Boolean formatIfEmpty;
     private final boolean join;
     private final List<PlannedHost> hosts;
     private final ObjIntConsumer<NodeBuilder> eachReplica;
@@ -143,7 +144,7 @@ final class HostSetup implements HostConfiguration.Nodes {
                 directory,
                 transport,
                 settings,
-                formatIfEmpty,
+                FirstStart.of(formatIfEmpty, transport, node, directory).mayFormat(),
                 join,
                 builder.meteredGroupsMax,
                 builder.stateBytesMax,
@@ -266,7 +267,6 @@ final class HostSetup implements HostConfiguration.Nodes {
                 .node(node)
                 .alpha(REPLICA_ALPHA)
                 .directory(HostDirectory.placementIn(directory))
-                .formatIfEmpty(formatIfEmpty && isNewHost)
                 .join(join)
                 .snapshotEverySlots(PLACEMENT_SNAPSHOT_EVERY_SLOTS)
                 .directWrites(template.directWrites)
@@ -277,6 +277,8 @@ final class HostSetup implements HostConfiguration.Nodes {
                 .pageSlotsMax(PLACEMENT_PAGE_SLOTS_MAX)
                 .pageBytesMax(PLACEMENT_PAGE_BYTES_MAX)
                 .batchBytesMax(PLACEMENT_PAGE_BYTES_MAX);
+        builder.formatIfEmpty = isNewHost ? formatIfEmpty : Boolean.FALSE;
+        builder.hostDirectory = directory;
         builder.hostSettings = comparedSettings;
         builder.diskResignAfter = template.diskResignAfter;
         builder.diskWellAfter = template.diskWellAfter;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>A first program needs six setters:</b> {@link #cluster(String) cluster}, {@link #node(String) node},
  * {@link #voters(String...) voters}, {@link #directory}, {@link #transport} and {@link #stateMachine}. Then call
- * {@link #start}. The first start of a new cluster also needs {@link #autoJoin} or {@link #formatIfEmpty}.
+ * {@link #start}. On loopback, a new cluster also needs {@link #autoJoin} or {@link #formatIfEmpty}.
  *
  * <p>All other settings have defaults:
  *
@@ -93,7 +93,14 @@ public final class NodeBuilder {
     QuorumSystem quorums = new QuorumSystem.Majority();
     int alpha = 1_024;
     boolean directWrites = true;
-    boolean formatIfEmpty;
+
+    @Nullable
+    Boolean formatIfEmpty;
+
+    /** The directory of the host, if this node is its placement. */
+    @Nullable
+    Path hostDirectory;
+
     boolean join;
     boolean autoJoin;
     boolean witness;
@@ -312,11 +319,12 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets whether the node formats a directory that is missing or has no journal. Default: false, so that a member
-     * with a lost or unmounted disk does not start empty by accident.
+     * Overrides what the node does with a directory that is missing or has no journal. With true, empty voters create
+     * a cluster at once, also if their disks are only not mounted. So use it for tests. With false, the node refuses to
+     * start, unless it has {@link #autoJoin} or {@link #join}.
      *
-     * <p>Turn this off after the first start. That matters most for a cluster that began with one node. After the loss
-     * of its disk, that node would found a second cluster.
+     * <p>By default, a node on a network waits until an operator creates the file {@code found} in the directory of the
+     * voter with the lowest id. On loopback, the default is false.
      */
     public NodeBuilder formatIfEmpty(boolean formatIfEmpty) {
         this.formatIfEmpty = formatIfEmpty;
@@ -331,8 +339,8 @@ public final class NodeBuilder {
      *       gets its vote through a membership change. That needs a majority of the voters.
      *   <li>A node that is no voter yet waits until every voter lists it. A node that replaces a lost directory waits
      *       until the old one has been silent for four maximum election timeouts.
-     *   <li><b>If all listed nodes are empty, they found a new cluster.</b> That also happens if no volume is mounted,
-     *       or if the only voter has lost its directory. To forbid it, also set {@link #join}.
+     *   <li>If all listed nodes are empty, they create a new cluster. On a network, they first wait until an operator
+     *       creates the file {@code found} in the directory of the voter with the lowest id.
      *   <li>No node is removed automatically. Take it out of the list, and then use {@link MembershipChange#remove}.
      * </ul>
      *

@@ -11,6 +11,7 @@ import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.node.CheckedConfiguration;
 import io.paxos.internal.facade.node.DerivedLimits;
 import io.paxos.internal.facade.node.DirectoryProbes;
+import io.paxos.internal.facade.node.FirstStart;
 import io.paxos.internal.facade.node.MemberChecks;
 import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.facade.node.WitnessMachine;
@@ -148,7 +149,11 @@ final class NodeSetup {
                 settings,
                 directory,
                 builder.directWrites,
-                builder.formatIfEmpty,
+                FirstStart.of(
+                        builder.formatIfEmpty,
+                        transport,
+                        node,
+                        Objects.requireNonNullElse(builder.hostDirectory, directory)),
                 clientAddress,
                 transport,
                 stateMachine,

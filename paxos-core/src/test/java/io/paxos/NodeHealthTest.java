@@ -81,7 +81,7 @@ class NodeHealthTest {
                 0,
                 0,
                 Map.of(),
-                new ClusterView(null, null, List.of(), null, List.of(), List.of(), null),
+                new ClusterView(null, null, List.of(), null, List.of(), List.of(), null, null),
                 false,
                 0,
                 0,

@@ -18,16 +18,19 @@ public record CopyRefusal(NodeId by, Why why, String detail) {
         /** The other process had a higher boot number, which counts the starts on a directory. */
         NEWER_BOOT,
         /** The other process connected first with the same boot number. It may have ended since. */
-        SAME_BOOT
+        SAME_BOOT,
+        /** The peer has stored that the member voted at a time of which this directory knows nothing. */
+        LATER_AGE
     }
 
     /** Returns the cause and the remedy, for operators. */
     public String reason() {
-        String what = why == Why.NEWER_BOOT
+        String what = why != Why.SAME_BOOT
                 ? "this process runs on an older copy of its directory"
                 : "this process runs on a copy of its directory: another process has used the same boot number";
         return what + ". " + by + " refuses this one: " + detail
                 + ". Do not start this directory again. If the other process or its directory exists, use that one."
-                + " Otherwise start with an empty directory and join, so that the node follows without a vote";
+                + " Otherwise move it away, and start with an empty directory and join."
+                + " If a majority of the voters has gone back, restore the cluster from the newest directory";
     }
 }

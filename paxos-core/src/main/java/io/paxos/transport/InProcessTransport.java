@@ -241,6 +241,11 @@ final class InProcessTransport implements Transport, TransportExtensions {
     }
 
     @Override
+    public boolean isOnLoopback(NodeId self) {
+        return true;
+    }
+
+    @Override
     public void close() {
         closed = true;
         network.leave(node, this);

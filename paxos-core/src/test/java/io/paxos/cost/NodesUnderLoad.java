@@ -85,7 +85,8 @@ final class NodesUnderLoad implements Closeable {
                     new Silent(),
                     OptionalLong::empty,
                     NodeEnvironment.alone(voter),
-                    ThreadSource.OWN));
+                    ThreadSource.OWN,
+                    null));
             node.instruments().observers().add((measurement, nanos, amount) -> {}); // The bounds include monitoring.
             node.start();
             nodes.add(node);

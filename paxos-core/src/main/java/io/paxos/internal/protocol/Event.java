@@ -117,6 +117,9 @@ public sealed interface Event {
      */
     record TimestampIs(long micros) implements Event {}
 
+    /** Sets whether this replica may create a founding, which it initially may. It has no effects. */
+    record FoundingPermitted(boolean isPermitted) implements Event {}
+
     /** Sets the feature level of the following batches, except those of membership commands. It has no effects. */
     record FeatureLevelIs(int level) implements Event {}
 

@@ -5,6 +5,7 @@ import io.paxos.internal.message.Message;
 import io.paxos.internal.message.Message.Canvass;
 import io.paxos.internal.message.Message.Declaration;
 import io.paxos.internal.message.Message.FollowAnswer;
+import io.paxos.internal.message.Message.FollowRequest;
 import io.paxos.internal.message.Message.FoundingActivation;
 import io.paxos.internal.message.Message.FoundingAdopted;
 import io.paxos.internal.message.Message.FoundingGreeting;
@@ -55,6 +56,9 @@ import org.jspecify.annotations.Nullable;
  * Suppose that A, B and C of five voters return empty, and list only each other. They never greet D and E, so only
  * the declarations of D and E keep them from founding a second cluster.
  *
+ * <p>A learner that already follows a cluster is a <em>survivor</em>: it may hold the last copy of the data. A node
+ * that has met one takes no further step until it restarts. The founder also needs a permit, if its driver demands one.
+ *
  * <p>A member announces adoption and activation, even to itself, only after they are forced (fsynced).
  */
 final class FoundingAgreement {
@@ -75,6 +79,8 @@ final class FoundingAgreement {
     /** With automatic joins, why a refusal blocks the adopted founding. It outlasts the node that has refused. */
     private @Nullable String refusalReason;
 
+    private NodeId survivor = NodeId.NONE;
+    private boolean isPermitted = true;
     private boolean isRefused;
     private boolean activated;
     private boolean isActivationDurable;
@@ -102,6 +108,14 @@ final class FoundingAgreement {
     /** Whether this node should join the cluster that has refused it. One that has adopted a founding cannot. */
     boolean mustJoin() {
         return joinsAutomatically && isRefused && adopted == null;
+    }
+
+    void setPermitted(boolean isPermitted) {
+        this.isPermitted = isPermitted;
+    }
+
+    NodeId survivor() {
+        return survivor;
     }
 
     @Nullable
@@ -191,6 +205,9 @@ final class FoundingAgreement {
         if (!isFounder() || adopted != null || !plan.voters().stream().allMatch(greetings::contains)) {
             return;
         }
+        if (wait.awaitsLearners(out.nowMillis()) || !isPermitted || !survivor.isNone()) {
+            return;
+        }
         List<MemberId> voters = plan.voters().stream()
                 .map(greetings::senderOf)
                 .map(Objects::requireNonNull)
@@ -226,6 +243,8 @@ final class FoundingAgreement {
             onRefusal(from, refusal.id(), out);
         } else if (message instanceof Declaration declaration) {
             isRefused |= declaration.hasVoted();
+        } else if (!activated && message instanceof FollowRequest request) {
+            onFollowRequest(from.node(), request.adopted());
         } else if (!isActivationDurable && message instanceof FollowAnswer answer) {
             if (!plan.matches(answer.founding().membership())) {
                 mismatchedFounding = answer.founding();
@@ -236,6 +255,13 @@ final class FoundingAgreement {
             return false;
         }
         return true;
+    }
+
+    private void onFollowRequest(NodeId from, FoundingId theirs) {
+        wait.onLearner(from);
+        if (!theirs.isNone() && !theirs.equals(adoptedId())) {
+            survivor = from;
+        }
     }
 
     private void onRefusal(MemberId from, FoundingId theirs, EffectsBuilder out) {
@@ -347,6 +373,9 @@ final class FoundingAgreement {
                             + ": this directory was reformatted after its first contact with the founder");
             return;
         }
+        if (!survivor.isNone()) {
+            return;
+        }
         if (adopted == null) {
             if (joinsAutomatically && (!plan.voters().contains(founder) || !wait.poll(out.nowMillis()))) {
                 return; // The founder repeats its offer.
@@ -358,7 +387,7 @@ final class FoundingAgreement {
 
     private void onAdopted(MemberId from, FoundingAdopted confirmation, EffectsBuilder out) {
         Founding mine = adopted;
-        if (!isFounder() || mine == null) {
+        if (!isFounder() || mine == null || !survivor.isNone()) {
             return;
         }
         if (joinsAutomatically && (isRefused || !wait.poll(out.nowMillis()))) {

@@ -283,7 +283,10 @@ final class NonVotingReplica {
                 return;
             }
             out.notice(new Notice.MustStop(from + " belongs to founding " + theirs.id() + " but this node follows "
-                    + mine.id() + ": the cluster was founded again; reformat this node's directory"));
+                    + mine.id() + ": the cluster was created again, or that node belongs to another environment."
+                    + " Keep this directory, because it may hold the last copy of the data. If the voters have lost"
+                    + " theirs, restore the cluster from it."
+                    + " To follow the other cluster, start on an empty directory"));
             return;
         }
         if (mine == null && joining) {

@@ -4,6 +4,7 @@ package io.paxos.internal.protocol;
 import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.model.Membership;
 import io.paxos.model.NodeId;
+import java.util.List;
 
 /** Messages for a node whose configuration differs from its cluster's initial membership. */
 public final class PlanMismatch {
@@ -17,6 +18,12 @@ public final class PlanMismatch {
         return mode.isAutomatic()
                 ? "A new cluster needs all listed members. To join an existing one, its voters must list this node"
                 : JOIN_ADVICE;
+    }
+
+    /** Returns the text for an empty node whose cluster is not created, for the given reason. */
+    public static String awaitsCreation(String obstacle, List<NodeId> awaited, StartMode mode) {
+        return "belongs to no cluster yet. " + obstacle
+                + (awaited.isEmpty() ? "" : ". It also waits for " + awaited + ". " + adviceWhileFounding(mode));
     }
 
     /** Returns the text for an empty node with automatic joins, which no cluster has accepted yet. */

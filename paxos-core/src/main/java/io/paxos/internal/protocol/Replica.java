@@ -121,6 +121,10 @@ public final class Replica {
             shared.batchFeatureLevel = feature.level();
             return Effects.NONE;
         }
+        if (event instanceof Event.FoundingPermitted permit) {
+            founding.setPermitted(permit.isPermitted());
+            return Effects.NONE;
+        }
         boolean completed = false;
         try {
             EffectsBuilder out = new EffectsBuilder(advanceTime(event));
@@ -196,6 +200,11 @@ public final class Replica {
         } finally {
             failed = !completed;
         }
+    }
+
+    /** Returns the node whose log of an earlier cluster keeps this replica from founding one, or none. */
+    public NodeId survivor() {
+        return founding.survivor();
     }
 
     /** Returns the highest slot that any member has reported as chosen, or 0. */

@@ -70,16 +70,33 @@ public interface TransportExtensions extends Transport.Extensions {
      */
     default void checkPort(NodeId self) {}
 
+    /**
+     * Returns whether this node and its peers serve only their own machine, as in a test or a demo. Such nodes create
+     * a cluster without an operator's permit. It must not block.
+     */
+    default boolean isOnLoopback(NodeId self) {
+        return false;
+    }
+
     /** Provides the directory's record of TLS. Called before {@link Transport#start}. */
     default void useMark(TlsMark mark) {}
+
+    /** Provides the ages of this directory and its peers, which the transport exchanges. Called before its start. */
+    default void useAges(AgeLedger ages) {}
 
     /**
      * Declares the cluster to which this node belongs. The first call precedes {@link Transport#start} if the directory
      * has a founding. Any thread may call it. Must not block or throw.
-     *
-     * @param isOnlyVoter if true, the node must receive frames of other foundings, to detect a rival cluster
      */
-    default void founding(FoundingId founding, boolean isOnlyVoter) {}
+    default void founding(FoundingId founding) {}
+
+    /**
+     * Returns the nodes of other foundings that the transport has refused, or been refused by, since the last call.
+     * Only peers count, and nodes that take this one for their peer. It must not block.
+     */
+    default Set<NodeId> takeOtherFoundings() {
+        return Set.of();
+    }
 
     /**
      * Declares that this node waits to be added to a running cluster. Until {@link Transport#members} lists this node,

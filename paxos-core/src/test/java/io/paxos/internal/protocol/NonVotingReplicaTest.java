@@ -153,7 +153,10 @@ class NonVotingReplicaTest {
         FoundingId other = new FoundingId(9, 9);
         Effects conflict = c.hear(A, new FollowAnswer(new Founding(other, THREE), SEVEN, 2));
         wanted().notice(new Notice.MustStop(A + " belongs to founding " + other + " but this node follows " + FOUNDING
-                        + ": the cluster was founded again; reformat this node's directory"))
+                        + ": the cluster was created again, or that node belongs to another environment."
+                        + " Keep this directory, because it may hold the last copy of the data. If the voters have lost"
+                        + " theirs, restore the cluster from it."
+                        + " To follow the other cluster, start on an empty directory"))
                 .of(conflict);
         Founding otherAlpha = new Founding(FOUNDING, members(3, Given.MAJORITY, 7));
         wanted().notice(new Notice.MustStop("this directory is not the one that n3 founded the cluster with, and n1"

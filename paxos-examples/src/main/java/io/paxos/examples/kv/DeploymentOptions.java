@@ -3,9 +3,13 @@ package io.paxos.examples.kv;
 
 import static io.paxos.examples.cli.BadFlagException.checkFlag;
 
+import io.paxos.model.NodeId;
+import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -28,9 +32,7 @@ public final class DeploymentOptions {
     /** Refuses the options that contradict {@code --auto-join}. */
     void validate(boolean hasGroups) {
         checkFlag(!autoJoin || !hasGroups, "--auto-join is for one log; omit it with --groups");
-        checkFlag(
-                !autoJoin || !noFormat,
-                "--auto-join formats an empty directory; omit --no-format. --join forbids a new cluster");
+        checkFlag(!autoJoin || !noFormat, "--auto-join formats an empty directory; omit --no-format");
     }
 
     Address listenAddressOr(Address ownEntry) {
@@ -41,8 +43,9 @@ public final class DeploymentOptions {
         return listen == null ? transport : transport.bind(listen.host(), listen.port());
     }
 
-    public boolean mayFormat() {
-        return !noFormat;
+    /** Returns the value for {@code formatIfEmpty}. On a network, it is empty: the library's default fits there. */
+    public Optional<Boolean> formatIfEmpty(NettyTransport transport, NodeId self) {
+        return noFormat || NettyExtensions.of(transport).isOnLoopback(self) ? Optional.of(!noFormat) : Optional.empty();
     }
 
     /** Enforces {@code --no-format} before anything creates the directory. Returns whether this is the first start. */

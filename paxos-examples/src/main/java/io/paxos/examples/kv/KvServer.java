@@ -36,6 +36,7 @@ import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.guard.MemoryBudget;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -135,6 +136,7 @@ public final class KvServer implements AutoCloseable {
         GroupOptions.Settings groups = settings.groups();
         KvStores stores = settings.store().open(settings.dataDirectory(), groups);
         NettyTransport transport = tls.build(transportOf(settings));
+        NettyExtensions.of(transport).useClientHost(settings.host());
         KvBackend backend = groups == null
                 ? new NodeBackend(settings, stores.create(), transport)
                 : new HostBackend(settings, groups, stores, transport);

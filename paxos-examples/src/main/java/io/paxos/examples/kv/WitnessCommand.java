@@ -154,13 +154,13 @@ final class WitnessCommand implements Callable<Integer> {
     }
 
     private PaxosNode startNode(ClusterOption members, NettyTransport transport) {
-        return applyLimits(time.applyTo(PaxosNode.builder()))
-                .cluster(name)
+        NodeBuilder builder = applyLimits(time.applyTo(PaxosNode.builder()));
+        deployment.formatIfEmpty(transport, id).ifPresent(builder::formatIfEmpty);
+        return builder.cluster(name)
                 .node(id)
                 .voters(members.voters())
                 .learners(List.copyOf(members.learners()))
                 .directory(data)
-                .formatIfEmpty(deployment.mayFormat())
                 .autoJoin(deployment.joinsAutomatically())
                 .join(join)
                 .witness(true)
@@ -177,11 +177,11 @@ final class WitnessCommand implements Callable<Integer> {
                 .replicas(founding.replicas())
                 .restoring(founding.isRestoring())
                 .directory(data)
-                .formatIfEmpty(deployment.mayFormat())
                 .join(join)
                 .witness(true)
                 .transport(transport)
                 .eachReplica(replica -> applyLimits(replica));
+        deployment.formatIfEmpty(transport, id).ifPresent(builder::formatIfEmpty);
         founding.zonesOf(members).forEach(builder::zone);
         time.applyTo(builder);
         return builder.start();

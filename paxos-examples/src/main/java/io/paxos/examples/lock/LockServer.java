@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 public record LockServer(PaxosNode node, NettyClientEndpoint endpoint) implements AutoCloseable {
 
     /**
-     * Returns the settings of a node. Its directory is formatted if it is empty or absent.
+     * Returns the settings of a node. With an empty directory, it joins the cluster, or helps to create it.
      *
      * @param members the address of each voter for the other members, as {@code host:port}
      */
@@ -45,7 +45,7 @@ public record LockServer(PaxosNode node, NettyClientEndpoint endpoint) implement
                 .node(id)
                 .voters(voters)
                 .directory(directory)
-                .formatIfEmpty(true)
+                .autoJoin(true)
                 .transport(newTransport.apply(NettyTransport.builder().peers(peers)))
                 .stateMachine(new LockTable());
     }

@@ -17,9 +17,12 @@ import io.paxos.examples.kv.TlsOptions;
 import io.paxos.examples.lock.LockServer;
 import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.NodeId;
+import io.paxos.transport.netty.NettyTransport;
+import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.admin.AdminServer;
 import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -107,7 +110,13 @@ public final class ServeCommand extends Subcommand implements Callable<Integer> 
                         NodeId.parse(id),
                         ClusterOption.parse(cluster).addressTexts(),
                         data,
-                        tls::build)
+                        this::buildTransport)
                 .join(join);
+    }
+
+    private NettyTransport buildTransport(NettyTransportBuilder builder) {
+        NettyTransport transport = tls.build(builder);
+        NettyExtensions.of(transport).useClientHost(host);
+        return transport;
     }
 }

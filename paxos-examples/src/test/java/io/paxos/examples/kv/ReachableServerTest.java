@@ -61,6 +61,22 @@ class ReachableServerTest {
                 ClusterSecret.parse("other", ClusterSecret.generate()).publicPart());
         Files.writeString(home.resolve("users"), USERS);
         Files.writeString(home.resolve("password"), PASSWORD);
+        Files.createFile(Files.createDirectory(home.resolve("data")).resolve("found"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --auto-join", " --groups=1 --replicas=1"})
+    void aServerForOtherMachinesCreatesItsClusterOnlyAfterTheOperatorsStep(String options) throws Exception {
+        Path permit = home.resolve("data").resolve("found");
+        Files.delete(permit);
+        try (KvServer server = ParsedOptions.of(new ServerCommand(), words(node + serverPorts + CLOSED + options))
+                .start()) {
+            awaitReason("run `touch " + permit + "` on n1");
+
+            Files.createFile(permit);
+            awaitReady();
+        }
+        assertTrue(Files.notExists(permit));
     }
 
     @ParameterizedTest

@@ -100,6 +100,7 @@ final class ListenersPlay {
                         "--users=" + home.resolve("users.txt"),
                         "--new-password-file=" + home.resolve("password"))
                 .assertSucceeded();
+        Files.createFile(Files.createDirectories(home.resolve("second")).resolve("found"));
         var _ = machine.start(program.arguments.formatted(ServerMachine.ADDRESS)
                 + " --data second --cluster-secret-file cluster.secret --admin-host 0.0.0.0"
                 + " --admin-secret-file admin.secret"

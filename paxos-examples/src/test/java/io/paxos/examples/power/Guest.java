@@ -94,7 +94,8 @@ final class Guest {
     void powerOn(String serverOptions, boolean hasForces, Random random) throws IOException {
         String address = SUBNET + number;
         String kernel = "console=ttyS0 quiet panic=-1 no_timer_check mitigations=off filesystem=" + filesystem
-                + " address=" + address + (hasForces ? "" : " preload=/no-force.so");
+                + " address=" + address + (hasForces ? "" : " preload=/no-force.so")
+                + (disk == null && number == 1 ? " creates=yes" : "");
         // After the first start, a server must not replace a lost directory with an empty one.
         String server = SERVER + " --id " + id() + " --host " + address + (disk == null ? " " : " --no-format ");
         Instant clock = Instant.now().plusSeconds(random.nextInt(-CLOCK_ERROR_SECONDS_MAX, CLOCK_ERROR_SECONDS_MAX));

@@ -9,6 +9,7 @@ import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.MemberAddress;
+import io.paxos.internal.transport.AgeLedger;
 import io.paxos.internal.transport.RestartHazard;
 import io.paxos.internal.transport.TlsMark;
 import io.paxos.message.Frame;
@@ -99,8 +100,9 @@ public final class NettyTransport implements Transport {
     private volatile boolean carriesGroups;
     private volatile List<Peer> members = List.of();
     private volatile FoundingId founding = FoundingId.NONE;
-    private volatile boolean isOnlyVoter;
+    private volatile @Nullable AgeLedger ages;
     private volatile @Nullable TlsMark mark;
+    private volatile boolean hasRemoteClients;
     private volatile boolean closed;
     private volatile @Nullable RunningTransport running;
 
@@ -146,9 +148,7 @@ public final class NettyTransport implements Transport {
         RunningTransport current = running;
         TlsSettings tls = settings.tls();
         if (current != null) {
-            current.local()
-                    .directory()
-                    .affiliate(new Affiliation(founding, isOnlyVoter, tls != null && tls.insistsOnSecret()));
+            current.local().directory().affiliate(new Affiliation(founding, tls != null && tls.insistsOnSecret()));
         }
     }
 
@@ -169,6 +169,7 @@ public final class NettyTransport implements Transport {
                 new PeerRegistry(greeting, directory),
                 new FoundingCheck(directory, limits, System::nanoTime),
                 new DuplicateNodes(limits, System::nanoTime),
+                ages,
                 new UnidentifiedConnections(limits.unidentifiedConnectionsMax()),
                 metrics,
                 warnings,
@@ -361,15 +362,35 @@ public final class NettyTransport implements Transport {
         }
 
         @Override
+        public void useClientHost(String host) {
+            hasRemoteClients = !new Address(host, 0).isLoopback();
+        }
+
+        @Override
+        public boolean isOnLoopback(NodeId self) {
+            return !hasRemoteClients && settings.isOnLoopback();
+        }
+
+        @Override
         public void useMark(TlsMark ofDirectory) {
             mark = ofDirectory;
         }
 
         @Override
-        public void founding(FoundingId id, boolean votesAlone) {
+        public void founding(FoundingId id) {
             founding = id;
-            isOnlyVoter = votesAlone;
             applyFounding();
+        }
+
+        @Override
+        public Set<NodeId> takeOtherFoundings() {
+            RunningTransport current = running;
+            return current == null ? Set.of() : current.local().foundings().takeOtherFoundings();
+        }
+
+        @Override
+        public void useAges(AgeLedger ofDirectory) {
+            ages = ofDirectory;
         }
 
         @Override

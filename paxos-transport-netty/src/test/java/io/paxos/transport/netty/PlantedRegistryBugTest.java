@@ -35,7 +35,7 @@ class PlantedRegistryBugTest {
     @Test
     void admittingAnotherFoundingIsCaught(@TempDir Path output) throws Exception {
         String failure = new PlantedBug(FoundingCheck.class, "own.excludes(theirs)", "false")
-                .failureOf(FoundingCheckTest.class, "twoFoundingsRefuseEachOtherUnlessOneHasASingleVoter", output);
+                .failureOf(FoundingCheckTest.class, "twoFoundingsRefuseEachOther", output);
         assertTrue(failure.contains("AssertionFailedError"), failure);
     }
 }

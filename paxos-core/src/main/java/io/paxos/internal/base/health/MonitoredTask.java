@@ -19,6 +19,8 @@ public enum MonitoredTask {
     FILE_READ("a read of the node's files", Ends.SOON, 30, "check the disk, and ulimit -n"),
     EVENTS("a read of events", Ends.SOON, 30, "readers need another member"),
     ADDRESSES("storing the members' addresses", Ends.AT_SUCCESS, 30, "a restart may not find the members"),
+    AGES("storing the file age", Ends.AT_SUCCESS, 30, "an old copy of a directory may get a vote"),
+    PERMIT("checking or deleting the file found", Ends.AT_SUCCESS, 30, "check the rights of the directory"),
     VALIDATION("validate(), keys() or requiredRelease()", Ends.SOON, 10, "commands may wait for it"),
     LISTENER("the NodeListener", Ends.SOON, 30, "it may miss events"),
     OBSERVER("a timing observer", Ends.AT_SUCCESS, 10, "its metrics are outdated until it is added again"),

@@ -36,7 +36,7 @@ public record HostConfiguration<M extends StateMachine>(
         Path directory,
         Transport transport,
         PlacementSettings settings,
-        boolean formatIfEmpty,
+        boolean mayFormat,
         boolean join,
         OptionalInt meteredGroupsMax,
         long stateBytesMax,

@@ -41,7 +41,7 @@ public record HostDirectory(Storage root, Closeable lock, HostIdentity identity,
     /** Locks the directory, and formats it if it is empty and the settings allow that. */
     static HostDirectory open(HostConfiguration<?> configuration) throws IOException {
         FileStorage root = new FileStorage(configuration.directory());
-        boolean mayFormat = configuration.formatIfEmpty() || configuration.join();
+        boolean mayFormat = configuration.mayFormat() || configuration.join();
         if (HostIdentity.read(root) == null && !mayFormat) {
             throw new NodeStartException(
                     "directory " + root + " holds no host. If the cluster is new, call"

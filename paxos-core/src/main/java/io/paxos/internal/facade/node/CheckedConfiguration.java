@@ -15,9 +15,11 @@ import io.paxos.internal.node.driver.state.SnapshotOptions;
 import io.paxos.internal.node.runtime.NodeSettings;
 import io.paxos.internal.node.time.CommitClock;
 import io.paxos.internal.node.time.TimeSettings;
+import io.paxos.internal.node.work.FoundingPermit;
 import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Timing;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
@@ -35,7 +37,7 @@ public record CheckedConfiguration(
         NodeSettings settings,
         Path directory,
         boolean directWrites,
-        boolean formatIfEmpty,
+        FirstStart firstStart,
         String clientAddress,
         Transport transport,
         StateMachine stateMachine,
@@ -64,6 +66,16 @@ public record CheckedConfiguration(
 
     public boolean joinsAutomatically() {
         return settings.startMode().isAutomatic();
+    }
+
+    /** Returns whether the node starts on an empty directory, and may then take part in a founding. */
+    boolean mayFormat() {
+        return firstStart.mayFormat() || joinsAutomatically();
+    }
+
+    FoundingPermit permit() {
+        Path path = firstStart.permitDirectory();
+        return new FoundingPermit(new FileStorage(path), path.toAbsolutePath().toString(), firstStart.needsPermit());
     }
 
     public List<NodeId> localReaders() {
@@ -99,7 +111,7 @@ public record CheckedConfiguration(
         return "cluster=" + cluster() + ", node=" + node + ", voters=" + plan.voters() + ", learners="
                 + plan.learners() + ", quorums=" + plan.quorums()
                 + ", alpha=" + plan.alpha() + ", directory=" + directory + ", directWrites=" + directWrites
-                + ", formatIfEmpty=" + formatIfEmpty
+                + ", formatIfEmpty=" + (firstStart.mayFormat() && !firstStart.needsPermit())
                 + (settings.joining() ? ", join=true" : "")
                 + (joinsAutomatically() ? ", autoJoin=true" : "")
                 + (clientAddress.isEmpty() ? "" : ", clientAddress=" + clientAddress)

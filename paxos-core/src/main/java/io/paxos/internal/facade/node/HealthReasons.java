@@ -232,6 +232,11 @@ public final class HealthReasons {
         if (!cluster.rivals().isEmpty()) {
             return cluster.rivalReason(command);
         }
+        if (status.role() == NodeStatus.Role.FOUNDING
+                && status.refusedBy().isEmpty()
+                && cluster.foundingObstacle() != null) {
+            return PlanMismatch.awaitsCreation(cluster.foundingObstacle(), status.waitingFor(), mode);
+        }
         if (mode.isAutomatic() && status.role() == NodeStatus.Role.FOUNDING) {
             return "waits for " + status.waitingFor() + ". " + PlanMismatch.adviceWhileFounding(mode);
         }

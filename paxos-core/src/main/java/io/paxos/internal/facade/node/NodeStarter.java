@@ -200,7 +200,8 @@ public final class NodeStarter {
                     new ListenerAdapter(configuration.listener(), configuration.transport()),
                     freeSpace,
                     environment,
-                    threads));
+                    threads,
+                    threads.equals(ThreadSource.OWN) ? configuration.permit() : null));
             machine.reportTo(runtime.tasks());
             if (environment.isAlone()) {
                 machine.watchHeap(Runtime.getRuntime().maxMemory());
@@ -248,8 +249,7 @@ public final class NodeStarter {
             if (!formatted) {
                 requireNoStore(directory);
             } else if (!hasStore) {
-                StoreVolume.requireMounted(
-                        directory, configuration.formatIfEmpty() || configuration.joinsAutomatically());
+                StoreVolume.requireMounted(directory, configuration.mayFormat());
             }
             Journal journal =
                     opener.open(new NodeStart(storage, configuration.cluster(), configuration.node()), hasStore);
@@ -311,9 +311,7 @@ public final class NodeStarter {
 
     private static NodeStart.Intent intentOf(CheckedConfiguration configuration, boolean isFormatted) {
         if (!configuration.settings().joining()) {
-            return configuration.formatIfEmpty() || configuration.joinsAutomatically()
-                    ? NodeStart.Intent.FOUND
-                    : NodeStart.Intent.RESTART;
+            return configuration.mayFormat() ? NodeStart.Intent.FOUND : NodeStart.Intent.RESTART;
         }
         StartMode mode = configuration.settings().startMode();
         if (isFormatted && MemberChecks.of(configuration).firstStartObstacle(mode) != null) {

@@ -3,6 +3,7 @@ package io.paxos.internal.host.link;
 
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.MemberAddress;
+import io.paxos.internal.transport.AgeLedger;
 import io.paxos.internal.transport.RestartHazard;
 import io.paxos.internal.transport.TlsMark;
 import io.paxos.message.Frame;
@@ -62,13 +63,28 @@ final class PlacementTransport extends SharedTransport {
     }
 
     @Override
+    public boolean isOnLoopback(NodeId self) {
+        return sharedExtensions.isOnLoopback(self);
+    }
+
+    @Override
     public void useMark(TlsMark mark) {
         sharedExtensions.useMark(mark);
     }
 
     @Override
-    public void founding(FoundingId founding, boolean isOnlyVoter) {
-        sharedExtensions.founding(founding, isOnlyVoter);
+    public void founding(FoundingId founding) {
+        sharedExtensions.founding(founding);
+    }
+
+    @Override
+    public Set<NodeId> takeOtherFoundings() {
+        return sharedExtensions.takeOtherFoundings();
+    }
+
+    @Override
+    public void useAges(AgeLedger ages) {
+        sharedExtensions.useAges(ages);
     }
 
     @Override

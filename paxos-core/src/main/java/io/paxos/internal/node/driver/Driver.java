@@ -32,6 +32,7 @@ import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.driver.member.AutoJoin;
 import io.paxos.internal.node.driver.member.ChangeOutcome;
 import io.paxos.internal.node.driver.member.FormatSwitch;
+import io.paxos.internal.node.driver.member.FoundingGate;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.member.MemberSettings;
 import io.paxos.internal.node.driver.member.MembershipEdits;
@@ -673,6 +674,11 @@ public final class Driver {
     /** See {@link SnapshotCoordinator#restoreCoveredSlot}. */
     public void restoreCoveredSlot(long slot, SnapshotInterval interval) {
         snapshots.restoreCoveredSlot(slot, interval);
+    }
+
+    /** Use the result only within an iteration, or before the first. */
+    public FoundingGate foundingGate() {
+        return duties.foundingGate();
     }
 
     public AutoJoin autoJoin() {

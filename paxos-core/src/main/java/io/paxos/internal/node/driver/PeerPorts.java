@@ -37,7 +37,12 @@ public interface PeerPorts {
     }
 
     /** See {@code TransportExtensions.founding}. */
-    default void setFounding(FoundingId founding, boolean isOnlyVoter) {}
+    default void setFounding(FoundingId founding) {}
+
+    /** See {@code TransportExtensions.takeOtherFoundings}. */
+    default Set<NodeId> takeOtherFoundings() {
+        return Set.of();
+    }
 
     /** See {@code TransportExtensions.addressHints}. */
     default void setAddressHints(Map<NodeId, String> addresses) {}

@@ -32,6 +32,7 @@ import io.paxos.internal.node.runtime.request.OpenChanges;
 import io.paxos.internal.node.runtime.request.OpenReads;
 import io.paxos.internal.node.runtime.request.OpenSubmissions;
 import io.paxos.internal.node.runtime.request.TransferRequests;
+import io.paxos.internal.node.work.FoundingPermit;
 import io.paxos.internal.node.work.JournalTasks;
 import io.paxos.internal.node.work.NodeCore;
 import io.paxos.internal.node.work.NodeEnvironment;
@@ -45,6 +46,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the parts of a node, connects them and starts their threads. Only the {@link NodeRuntime} reads its fields.
@@ -83,6 +85,11 @@ final class NodeAssembly {
     /** Whether the state machine has failed, as of the latest status. */
     private volatile boolean isRecovering;
 
+    private final Executor fileThread;
+
+    /** Null for a group's replica. */
+    private @Nullable DirectoryUpkeep upkeep;
+
     /**
      * Assembles a node and restores the state machine from the newest snapshot. Starts no thread.
      *
@@ -118,6 +125,7 @@ final class NodeAssembly {
                 instruments.protocol()::onMessage);
         this.submissions = new OpenSubmissions(callbacks, instruments.commands(), inbox::runCore);
         WorkerThreads workers = WorkerThreads.assemble(components, inbox, callbacks, stop, instruments);
+        this.fileThread = task -> workers.reader().enqueue(task::run);
         this.snapshotWorker = workers.snapshots();
         this.applyWorker = workers.apply();
         this.transfers =
@@ -151,6 +159,11 @@ final class NodeAssembly {
         this.shutdown = new NodeShutdown(
                 node, components, stop, callbacks, leaderReporter, requests, threads, workers.queueClosers(), store);
         shutdown.runAtEnd(volume::close);
+        shutdown.runBeforeUnlock(() -> {
+            if (upkeep != null) {
+                upkeep.finish(belongsToCluster());
+            }
+        });
         this.commands = new LocalCommands(
                 limiter, submissions, reads, callbacks, inbox, coreLock, stop, shutdown, instruments.commands());
         this.inFlight = workers.tasks().applier().log().inFlight();
@@ -159,7 +172,7 @@ final class NodeAssembly {
         instruments.tasks().include(MonitoredTask.EVENTS, events::problems);
         workers.addTo(threads, stop, environment.limits(), instruments.tasks());
         threads.add(ThreadRole.CORE, loop);
-        threads.add(ThreadRole.STOP, newWatchdog(loop, workers.reader(), leaderReporter));
+        threads.add(ThreadRole.STOP, newWatchdog(loop, leaderReporter));
         NodeLoad load = loadOf(loop);
         environment.ticks().begin(settings.options(), load, instruments.clock().originNanos());
         instruments.stalls().excuseSleepOf(environment.ticks());
@@ -188,7 +201,7 @@ final class NodeAssembly {
         });
     }
 
-    private CoreWatchdog newWatchdog(CoreLoop loop, DiskReader reader, LeaderReporter leaderReporter) {
+    private CoreWatchdog newWatchdog(CoreLoop loop, LeaderReporter leaderReporter) {
         ThrowingRunnable<Exception> checks = () -> {
             instruments.stalls().check();
             boolean isStalled = instruments.isCoreStalled();
@@ -197,11 +210,18 @@ final class NodeAssembly {
             if (isStalled && inbox.isEmpty()) {
                 inbox.put(driver -> {}); // The core may have fallen asleep since, and a later check must end the stall.
             }
-            components.freeSpace().refresh(task -> reader.enqueue(task::run));
+            components.freeSpace().refresh(fileThread);
+            if (upkeep != null) {
+                upkeep.poll(belongsToCluster());
+            }
         };
         long stopAfterMillis = settings.options().disk().stopAfterMillis();
         Runnable check = () -> shutdown.attempt(checks);
         return new CoreWatchdog(stop, inbox.ticks(), stopAfterMillis, loop::iterations, check, shutdown::shutDown);
+    }
+
+    private boolean belongsToCluster() {
+        return publisher.status().cluster().membership() != null;
     }
 
     private NodeLoad loadOf(CoreLoop loop) {
@@ -228,8 +248,7 @@ final class NodeAssembly {
         };
     }
 
-    private CoreLoop newCoreLoop(WorkerThreads workers, VolumeShare volume, long tickMillis) {
-        Executor fileThread = task -> workers.reader().enqueue(task::run);
+    private CoreLoop newCoreLoop(WorkerThreads workers, VolumeShare volume, long tickMillis) throws IOException {
         var peers = new TransportPeers(
                 settings.plan(), components.transport(), components.journal(), fileThread, instruments.tasks());
         var ports = new RuntimePorts(
@@ -248,6 +267,10 @@ final class NodeAssembly {
             LoneReleases.keep(components, fileThread);
         }
         core.enter(components.environment());
+        FoundingPermit permit = components.permit();
+        if (permit != null) {
+            upkeep = new DirectoryUpkeep(components, permit, core.driver(), inbox, fileThread, instruments.tasks());
+        }
         return new CoreLoop(core, inbox, workers, ports, stop, callbacks, submissions, instruments, tickMillis);
     }
 

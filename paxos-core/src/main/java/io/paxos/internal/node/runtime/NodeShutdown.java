@@ -56,6 +56,7 @@ final class NodeShutdown {
     private final @Nullable DiskState store;
     private final CompletableFuture<Boolean> shutdownFinished = new CompletableFuture<>();
     private volatile boolean coreEnded;
+    private volatile ThrowingRunnable<Exception> lastWrite = () -> {};
 
     /** Whether a thread still used the directory at the timeout. Only the thread of the shutdown uses this field. */
     private boolean journalLeftOpen;
@@ -143,6 +144,9 @@ final class NodeShutdown {
         boolean applyEnded = threads.awaitEnd(ThreadRole.APPLY, deadline);
         attempt(requests.clients()::end);
         if (awaitDiskThreads(deadline)) {
+            if (reason == null || !reason.isFailure()) { // After a failure, the directory may have another owner.
+                attempt(lastWrite);
+            }
             closeFiles();
         } else {
             journalLeftOpen = true;
@@ -161,6 +165,11 @@ final class NodeShutdown {
         if (leadershipEnd != null) {
             callbacks.notifyListener("leaderChanged", leadershipEnd);
         }
+    }
+
+    /** Sets a write that an orderly shutdown runs after the threads have ended, while the directory is locked. */
+    void runBeforeUnlock(ThrowingRunnable<Exception> write) {
+        lastWrite = write;
     }
 
     /** Runs a short action at the end of the shutdown, or at once if the node has ended. */

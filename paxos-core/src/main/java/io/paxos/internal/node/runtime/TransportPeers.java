@@ -83,8 +83,13 @@ final class TransportPeers implements PeerPorts {
     }
 
     @Override
-    public void setFounding(FoundingId founding, boolean isOnlyVoter) {
-        TransportExtensions.of(transport).founding(founding, isOnlyVoter);
+    public void setFounding(FoundingId founding) {
+        TransportExtensions.of(transport).founding(founding);
+    }
+
+    @Override
+    public Set<NodeId> takeOtherFoundings() {
+        return TransportExtensions.of(transport).takeOtherFoundings();
     }
 
     @Override

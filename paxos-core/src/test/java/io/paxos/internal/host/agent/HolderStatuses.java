@@ -82,7 +82,7 @@ final class HolderStatuses {
                 0,
                 0,
                 Map.of(),
-                new ClusterView(null, null, List.of(), null, List.of(), List.of(), null),
+                new ClusterView(null, null, List.of(), null, List.of(), List.of(), null, null),
                 isLoading,
                 0,
                 1,

@@ -117,7 +117,8 @@ public final class FaultyParts implements Transport, Application, RuntimeListene
                 this,
                 OptionalLong::empty,
                 NodeEnvironment.alone(journal.recovered().self().node()),
-                ThreadSource.OWN));
+                ThreadSource.OWN,
+                null));
     }
 
     // ---- transport ------------------------------------------------------------------------------------------

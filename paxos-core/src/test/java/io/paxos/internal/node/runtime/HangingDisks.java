@@ -90,7 +90,8 @@ final class HangingDisks {
                     this,
                     OptionalLong::empty,
                     NodeEnvironment.alone(journal.recovered().self().node()),
-                    ThreadSource.OWN));
+                    ThreadSource.OWN,
+                    null));
         }
 
         NodeRuntime runtime() {

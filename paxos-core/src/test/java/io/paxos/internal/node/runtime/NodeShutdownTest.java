@@ -36,7 +36,8 @@ class NodeShutdownTest {
                 null,
                 null,
                 NodeEnvironment.alone(new NodeId(1)),
-                ThreadSource.OWN);
+                ThreadSource.OWN,
+                null);
         var shutdown = new NodeShutdown("n1", components, stop, null, null, null, null, List.of(), null);
         OutOfMemoryError planted = new OutOfMemoryError("planted");
 

@@ -92,12 +92,12 @@ public final class HostBackend implements KvBackend {
                 .replicas(groups.replicas())
                 .restoring(groups.restoring())
                 .directory(settings.dataDirectory())
-                .formatIfEmpty(settings.deployment().mayFormat())
                 .join(settings.join())
                 .transport(transport)
                 .stateBytesMax(settings.storeBound().bytesMax(), KvStateMachine::storeBytes)
                 .dormantAfter(Duration.ZERO) // The size limit and the expiry of keys need the state of each replica.
                 .eachReplica(settings.ofReplica());
+        settings.deployment().formatIfEmpty(transport, settings.id()).ifPresent(builder::formatIfEmpty);
         groups.zones().forEach(builder::zone);
         settings.time().applyTo(builder);
         if (groups.isCrossSlot()) { // A read of several groups needs it, even before the first transaction.

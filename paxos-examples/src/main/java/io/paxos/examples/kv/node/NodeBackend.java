@@ -84,13 +84,13 @@ public final class NodeBackend implements KvBackend {
     private PaxosNode startNode(Consumer<String> onFailure) {
         NodeBuilder builder = settings.time().applyTo(PaxosNode.builder());
         settings.ofReplica().accept(builder);
+        settings.deployment().formatIfEmpty(transport, settings.id()).ifPresent(builder::formatIfEmpty);
         return builder.cluster(settings.clusterName())
                 .node(settings.id())
                 .voters(settings.cluster().voters())
                 .learners(List.copyOf(settings.cluster().learners()))
                 .preferredLeaders(settings.preferredLeaders())
                 .directory(settings.dataDirectory())
-                .formatIfEmpty(settings.deployment().mayFormat())
                 .autoJoin(settings.deployment().joinsAutomatically())
                 .join(settings.join())
                 .transport(transport)

@@ -16,8 +16,10 @@ import io.paxos.tables.Tables;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.admin.AdminServer;
+import io.paxos.transport.netty.internal.member.NettyExtensions;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +105,8 @@ final class ServerBeans {
                 .node(member.node())
                 .hosts(member.voters())
                 .directory(member.directory());
-        host.formatIfEmpty(isTemporary || isOn("format")).join(isOn("join"));
+        readFormat(host::formatIfEmpty);
+        host.join(isOn("join"));
         if (isTemporary) {
             host.replicas(1);
         }
@@ -138,8 +141,8 @@ final class ServerBeans {
                 .node(member.node())
                 .voters(member.voters())
                 .directory(member.directory());
-        node.formatIfEmpty(isTemporary || isOn("format")).autoJoin(isOn("auto-join"));
-        node.join(isOn("join"));
+        readFormat(node::formatIfEmpty);
+        node.autoJoin(isOn("auto-join")).join(isOn("join"));
         customize(node.transport(build(member.transport())));
         return manage(node::prepare);
     }
@@ -165,6 +168,14 @@ final class ServerBeans {
         return !isTemporary && properties.isOn(membershipFlag);
     }
 
+    private void readFormat(Consumer<Boolean> formatIfEmpty) {
+        if (isTemporary) {
+            formatIfEmpty.accept(true);
+        } else {
+            properties.find("format", Boolean.class, identity()).ifPresent(formatIfEmpty);
+        }
+    }
+
     private MemberSetup readMember() {
         return isTemporary
                 ? MemberSetup.temporary(lifecycle.newTemporaryDirectory())
@@ -173,7 +184,13 @@ final class ServerBeans {
 
     private NettyTransport build(NettyTransportBuilder transport) {
         customizers.forEach(each -> each.transport(transport));
-        return PropertyWording.explaining(transport::build);
+        NettyTransport built = PropertyWording.explaining(transport::build);
+        if (!isTemporary && properties.findNumber("client-port", identity()).isPresent()) {
+            properties
+                    .find("client-host", String.class, identity())
+                    .ifPresent(NettyExtensions.of(built)::useClientHost);
+        }
+        return built;
     }
 
     private void customize(NodeBuilder node) {

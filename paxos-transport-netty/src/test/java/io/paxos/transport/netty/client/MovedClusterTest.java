@@ -3,11 +3,14 @@ package io.paxos.transport.netty.client;
 
 import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.MembershipChange;
 import io.paxos.MembershipOutcome;
+import io.paxos.NoLeaderException;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.internal.facade.SessionGateway;
@@ -106,7 +109,7 @@ class MovedClusterTest {
     }
 
     @Test
-    void wipedFounderStopsWhenItsGrownClusterConnects() throws Exception {
+    void wipedFounderRefusesCommandsWhenItsGrownClusterConnects() throws Exception {
         Server founder = start(1);
         Server second = start(2);
         founder.node.awaitReady(TIMEOUT);
@@ -118,8 +121,11 @@ class MovedClusterTest {
         founder.close();
 
         Server wiped = start(1, Integer.parseInt(founder.address.substring(HOST.length() + 1)));
-        String reason = wiped.node.awaitEnd().reason();
-        assertTrue(reason.contains("this node has founded a second cluster: n2"), reason);
+        String rival = "[n2] belong to another cluster of the same name, so it refuses commands";
+        until("the rival", () -> wiped.node.health().reasons().toString().contains(rival));
+        assertFalse(wiped.node.health().isReady());
+        assertThrows(NoLeaderException.class, () -> wiped.node.submitAndWait(EMPTY, TIMEOUT));
+        assertTrue(second.node.health().isLive());
     }
 
     private Server start(int number) throws IOException {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param slowPeers the peers whose link has had a backlog for an election timeout
  * @param rivals the known nodes of other clusters with the same name; this node refuses commands while it knows any
  * @param slowJoin on the leader, the future voter that does not catch up by itself; otherwise null
+ * @param foundingObstacle why no cluster is created, and the remedy; meaningful only while this node is founding
  */
 public record ClusterView(
         @Nullable Membership membership,
@@ -25,7 +26,8 @@ public record ClusterView(
         @Nullable MembersView members,
         List<NodeId> slowPeers,
         List<NodeId> rivals,
-        @Nullable SlowJoin slowJoin) {
+        @Nullable SlowJoin slowJoin,
+        @Nullable String foundingObstacle) {
 
     /** Explains why the rivals make this node refuse commands. The advice names the given operator command. */
     public String rivalReason(String command) {

@@ -104,7 +104,7 @@ public final class KnownMembers {
         history = chosen;
         List<NodeId> nodes = new ArrayList<>(chosen.voterNodes());
         isOnlyVoter = nodes.equals(List.of(self.node()));
-        ports.peers().setFounding(foundingId, isOnlyVoter);
+        ports.peers().setFounding(foundingId);
         nodes.addAll(chosen.current().learners());
         others = nodes.stream()
                 .distinct()

@@ -69,6 +69,7 @@ public final class MemberDuties {
     private final AutoJoin autoJoin;
     private final UncertainVoters uncertainVoters;
     private final RivalClusters rivals;
+    private final FoundingGate foundingGate;
     private final MemberStates memberStates;
     private final FetchingMembers fetchingMembers;
     private final LeaderPreference preference;
@@ -137,6 +138,7 @@ public final class MemberDuties {
         this.settings =
                 new MemberSettings(self, core, clock, outbox, session, commandFeeder, ports, options, members::others);
         this.formats = new FormatSwitch(replica, core, leaderMonitor, feed, session, ports, members, settings);
+        this.foundingGate = new FoundingGate(replica);
         this.rivals = new RivalClusters(clock, outbox, ports, members, timing);
         this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
         this.fetchingMembers = new FetchingMembers(timing.electionTimeoutMaxMillis());
@@ -191,6 +193,10 @@ public final class MemberDuties {
 
     public MemberSettings settings() {
         return settings;
+    }
+
+    public FoundingGate foundingGate() {
+        return foundingGate;
     }
 
     public RivalClusters rivals() {
@@ -444,6 +450,13 @@ public final class MemberDuties {
         List<NodeId> replaced =
                 membership == null || leaderMonitor.isKnown() ? List.of() : filter.replacedVoters(membership);
         return new ClusterView(
-                membership, refusingMembership, replaced, view, slowPeers, rivals.known(), futureVoters.slowJoin());
+                membership,
+                refusingMembership,
+                replaced,
+                view,
+                slowPeers,
+                rivals.known(),
+                futureVoters.slowJoin(),
+                foundingGate.obstacle());
     }
 }

@@ -23,10 +23,11 @@ import java.util.TreeSet;
  * would accept writes that the others never see.
  *
  * <p>Such nodes have no reason to exchange frames. The only voter therefore asks each configured non-member for its
- * founding, with a message that every release answers. After its start, it briefly waits for the answers.
+ * founding, with a message that every release answers. After its start, it briefly waits for the answers. The Netty
+ * transport admits no rival, and reports each one that it refuses instead.
  *
  * <p>The node keeps running, so that a rival that starts later meets it too. A configured rival counts until it returns
- * without its founding, because its silence may be a partition. Any other rival counts while it sends frames.
+ * without its founding, because its silence may be a partition. Any other rival counts while it connects.
  *
  * <p>Used only by the driver's thread.
  */
@@ -76,9 +77,14 @@ public final class RivalClusters {
         if (own == null || !members.isOnlyVoter() || frame.group() != 0) {
             return;
         }
-        NodeId sender = frame.sender().node();
+        onContact(
+                frame.sender().node(),
+                !frame.founding().isNone() && !frame.founding().equals(own.id()));
+    }
+
+    private void onContact(NodeId sender, boolean hasOtherFounding) {
         awaited.remove(sender);
-        if (frame.founding().isNone() || frame.founding().equals(own.id()) || members.wasListedSinceChanges(sender)) {
+        if (!hasOtherFounding || members.wasListedSinceChanges(sender)) {
             rivals.remove(sender);
         } else if (rivals.put(sender, clock.iterationMillis()) == null && rivals.size() == 1) {
             ports.peers().onRivalFound(describe(known(), "member"));
@@ -99,6 +105,7 @@ public final class RivalClusters {
             rivals.clear();
             return;
         }
+        ports.peers().takeOtherFoundings().forEach(node -> onContact(node, true));
         awaited.removeIf(node -> nowMillis >= waitEndMillis || members.isListed(node));
         rivals.entrySet()
                 .removeIf(rival -> !configured.contains(rival.getKey())
@@ -127,8 +134,9 @@ public final class RivalClusters {
 
     static String describe(List<NodeId> rivals, String command) {
         return "this node is its cluster's only voter, and " + rivals
-                + " belong to another cluster of the same name, so it refuses commands. The nodes were restored"
-                + " separately, or began alone. Restore once: start the others empty with --join or join(true), and run"
-                + " `" + command + " add`";
+                + " belong to another cluster of the same name, so it refuses commands. If this node has lost"
+                + " its directory, move the new one away, and join the others. If they belong to another environment,"
+                + " correct the lists of peers. If the nodes were restored separately, or began alone, keep one: start"
+                + " the others empty with --join or join(true), and run `" + command + " add`";
     }
 }

@@ -82,7 +82,8 @@ public final class EventReporter {
         boolean founding = replica.role() == ReplicaStatus.Role.FOUNDING && refusalLoggedMillis == Long.MIN_VALUE;
         if (founding && nowMillis - foundingLoggedMillis >= REPEAT_MILLIS) {
             foundingLoggedMillis = nowMillis;
-            membershipReporter.remindOfFounding(replica.waitingFor());
+            membershipReporter.remindOfFounding(
+                    replica.waitingFor(), status.cluster().foundingObstacle());
         }
         if (status.ready() && !loggedReady) {
             loggedReady = true;

@@ -18,6 +18,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
@@ -91,7 +92,11 @@ public final class MembershipReporter {
         removed = nowRemoved;
     }
 
-    void remindOfFounding(List<NodeId> missing) {
+    void remindOfFounding(List<NodeId> missing, @Nullable String obstacle) {
+        if (obstacle != null) {
+            LOG.warn("{}: {}", node, PlanMismatch.awaitsCreation(obstacle, missing, mode));
+            return;
+        }
         String state = mode.isAutomatic() ? "belongs to no cluster yet" : "the cluster is not founded yet";
         Object awaited = missing.isEmpty() ? "the founding" : missing;
         LOG.info("{}: {}; waiting for {}. {}", node, state, awaited, PlanMismatch.adviceWhileFounding(mode));

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.internal.member;
 
 import io.netty.buffer.ByteBuf;
+import io.paxos.internal.transport.DirectoryAge;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
@@ -26,10 +27,12 @@ import org.jspecify.annotations.Nullable;
  * kind u16       1 hello, 2 welcome, 3 refusal, 4 receipt, 5 probe, 6 ping, 7 pong, 8 too large
  * length u32     of the whole frame, 16 to 4096
  * body
- *   hello, welcome   node u32 | incarnation u64 | boot u64 | run u64 | other node u32 | group u32
+ *   hello            node u32 | incarnation u64 | boot u64 | run u64 | other node u32 | group u32
  *                    | wire version min u16 | max u16 | frame bytes max u32 | cluster length u8 | cluster
  *                    | optional: status u8 | address length u8 | address
  *                    | optional: flags u8 | founding u128
+ *   welcome          the same | optional: age
+ *   probe            optional: age, which is boot u64 | process u64 | step u64
  *   refusal          reason u16 | text length u16 | text
  *   pong             optional: stalled milliseconds u32
  *   too large        bytes u32
@@ -53,8 +56,7 @@ public final class ControlCodec {
     private static final int KIND_OFFSET = 6;
     private static final int TEXT_LENGTH_MAX = 512;
 
-    // The flags of a hello and a welcome.
-    private static final int ONLY_VOTER = 1;
+    /** A flag of a hello and a welcome. */
     private static final int INSISTS_ON_SECRET = 2;
 
     /** The code of a kind is its index plus one. */
@@ -77,9 +79,12 @@ public final class ControlCodec {
                 .putShort((short) (KINDS.indexOf(frame.getClass()) + 1))
                 .putInt(0);
         if (frame instanceof ControlFrame.Hello hello) {
-            write(hello.greeting(), out);
+            write(hello.greeting(), false, out);
         } else if (frame instanceof ControlFrame.Welcome welcome) {
-            write(welcome.greeting(), out);
+            write(welcome.greeting(), welcome.seen() != null, out);
+            write(welcome.seen(), out);
+        } else if (frame instanceof ControlFrame.Probe probe) {
+            write(probe.age(), out);
         } else if (frame instanceof ControlFrame.Refusal refusal) {
             byte[] text = printable(refusal.text()).getBytes(StandardCharsets.US_ASCII);
             out.putShort((short) refusal.reason().code());
@@ -97,7 +102,14 @@ public final class ControlCodec {
         return bytes;
     }
 
-    private static void write(HandshakeInfo greeting, ByteBuffer out) {
+    private static void write(@Nullable DirectoryAge age, ByteBuffer out) {
+        if (age != null) {
+            out.putLong(age.boot()).putLong(age.process()).putLong(age.step());
+        }
+    }
+
+    /** @param isFollowed whether further fields follow, so that the optional ones must be present */
+    private static void write(HandshakeInfo greeting, boolean isFollowed, ByteBuffer out) {
         byte[] cluster = greeting.cluster().name().getBytes(StandardCharsets.US_ASCII);
         out.putInt(greeting.self().node().number());
         out.putLong(greeting.self().incarnation().bits());
@@ -107,15 +119,14 @@ public final class ControlCodec {
         out.putInt(greeting.frameBytesMax());
         out.put((byte) cluster.length).put(cluster);
         Announcement announcement = greeting.announcement();
-        if (!announcement.equals(Announcement.NONE)) {
+        if (isFollowed || !announcement.equals(Announcement.NONE)) {
             byte[] address = Objects.toString(announcement.address(), "").getBytes(StandardCharsets.US_ASCII);
             out.put((byte) announcement.status().code());
             out.put((byte) address.length).put(address);
         }
         Affiliation affiliation = announcement.affiliation();
-        if (!affiliation.equals(Affiliation.NONE)) {
-            out.put((byte) ((affiliation.isOnlyVoter() ? ONLY_VOTER : 0)
-                    | (affiliation.insistsOnSecret() ? INSISTS_ON_SECRET : 0)));
+        if (isFollowed || !affiliation.equals(Affiliation.NONE)) {
+            out.put((byte) (affiliation.insistsOnSecret() ? INSISTS_ON_SECRET : 0));
             out.putLong(affiliation.founding().high())
                     .putLong(affiliation.founding().low());
         }
@@ -193,13 +204,13 @@ public final class ControlCodec {
     private static ControlFrame decodeBody(int kind, ByteBuffer body) {
         return switch (kind) {
             case 1 -> new ControlFrame.Hello(readGreeting(body));
-            case 2 -> new ControlFrame.Welcome(readGreeting(body));
+            case 2 -> new ControlFrame.Welcome(readGreeting(body), readAge(body));
             case 3 ->
                 new ControlFrame.Refusal(
                         ControlFrame.Reason.ofCode(Short.toUnsignedInt(body.getShort())),
                         printable(readText(Short.toUnsignedInt(body.getShort()), body)));
             case 4 -> new ControlFrame.Receipt();
-            case 5 -> new ControlFrame.Probe();
+            case 5 -> new ControlFrame.Probe(readAge(body));
             case 6 -> new ControlFrame.Ping();
             case 7 -> new ControlFrame.Pong(body.hasRemaining() ? body.getInt() : 0);
             case 8 -> new ControlFrame.TooLarge(body.getInt());
@@ -246,7 +257,13 @@ public final class ControlCodec {
     private static Affiliation readAffiliation(ByteBuffer body) {
         int flags = body.get();
         FoundingId founding = new FoundingId(body.getLong(), body.getLong());
-        return new Affiliation(founding, (flags & ONLY_VOTER) != 0, (flags & INSISTS_ON_SECRET) != 0);
+        return new Affiliation(founding, (flags & INSISTS_ON_SECRET) != 0);
+    }
+
+    private static @Nullable DirectoryAge readAge(ByteBuffer body) {
+        return body.remaining() < 3 * Long.BYTES
+                ? null
+                : new DirectoryAge(body.getLong(), body.getLong(), body.getLong());
     }
 
     private static String readText(int length, ByteBuffer body) {

@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.internal.member;
 
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.transport.DirectoryAge;
 import io.paxos.transport.CopyRefusal;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,16 @@ public sealed interface ControlFrame {
     /** The first message of the connecting end. */
     record Hello(HandshakeInfo greeting) implements ControlFrame {}
 
-    /** The answer to a hello that was accepted. */
-    record Welcome(HandshakeInfo greeting) implements ControlFrame {}
+    /**
+     * The answer to a hello that was accepted.
+     *
+     * @param seen the latest age that the sender has seen of the receiver's directory, or null
+     */
+    record Welcome(HandshakeInfo greeting, @Nullable DirectoryAge seen) implements ControlFrame {
+        public Welcome(HandshakeInfo greeting) {
+            this(greeting, null);
+        }
+    }
 
     /**
      * The answer to a hello that was refused. The connection closes after it.
@@ -36,8 +45,16 @@ public sealed interface ControlFrame {
     /** Confirms that bytes arrived since the last receipt. A sender that receives no receipts reconnects. */
     record Receipt() implements ControlFrame {}
 
-    /** Requests a receipt on an idle connection. */
-    record Probe() implements ControlFrame {}
+    /**
+     * Requests a receipt on an idle connection.
+     *
+     * @param age announces the age of the sender's directory, or null
+     */
+    record Probe(@Nullable DirectoryAge age) implements ControlFrame {
+        public Probe() {
+            this(null);
+        }
+    }
 
     /** Requests an immediate {@link Pong}, to measure the round trip. */
     record Ping() implements ControlFrame {}

@@ -8,7 +8,9 @@ import io.paxos.transport.netty.internal.member.ControlFrame.Reason;
 import io.paxos.transport.netty.internal.member.ControlFrame.Refusal;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,9 @@ public final class FoundingCheck {
 
     private final Map<NodeId, Stranger> strangers = new TreeMap<>();
 
+    /** See {@link #takeOtherFoundings}. */
+    private final Set<NodeId> otherFoundings = new TreeSet<>();
+
     public FoundingCheck(PeerDirectory directory, TransportLimits limits, LongSupplier nanoTime) {
         this.directory = directory;
         this.memoryNanos =
@@ -57,6 +62,9 @@ public final class FoundingCheck {
         Affiliation theirs = hello.affiliation();
         NodeId sender = hello.self().node();
         if (own.excludes(theirs)) {
+            if (directory.expects(hello)) {
+                noteOtherFounding(sender);
+            }
             remember(
                     sender,
                     sender + " at " + remote + " belongs to another cluster of this name, with the founding "
@@ -90,11 +98,25 @@ public final class FoundingCheck {
     /** Records the answer to this node's own hello. Ignores refusals with other reasons. */
     synchronized void onRefusal(NodeId peer, String remote, Refusal refusal) {
         if (refusal.reason() == Reason.OTHER_FOUNDING) {
+            noteOtherFounding(peer);
             remember(
                     peer,
                     "a node of another cluster of this name uses the address " + remote + " of " + peer + ". Start "
                             + peer + " elsewhere, or correct the list of peers");
         }
+    }
+
+    private void noteOtherFounding(NodeId node) {
+        if (otherFoundings.size() < PeerRegistry.UNKNOWN_NODES_MAX) {
+            otherFoundings.add(node);
+        }
+    }
+
+    /** See {@code TransportExtensions.takeOtherFoundings}. */
+    public synchronized Set<NodeId> takeOtherFoundings() {
+        Set<NodeId> met = new TreeSet<>(otherFoundings);
+        otherFoundings.clear();
+        return met;
     }
 
     private void remember(NodeId node, String text) {

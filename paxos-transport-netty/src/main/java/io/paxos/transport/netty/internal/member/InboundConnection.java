@@ -12,6 +12,7 @@ import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.PieceMemory;
+import io.paxos.internal.transport.DirectoryAge;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.EventLoops;
@@ -285,8 +286,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         state = State.IDENTIFIED;
         local.metrics().connectionsAccepted.increment();
         LOG.debug("{}: {} is connected from {}", local.nodeName(), hello, remote);
-        HandshakeInfo welcome = local.greetingFor(hello.self().node());
-        ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(new ControlFrame.Welcome(welcome))));
+        DirectoryAge seen = local.ages() == null ? null : local.ages().lastSeenOf(hello.self());
+        var welcome = new ControlFrame.Welcome(local.greetingFor(claimed), seen);
+        ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(welcome)));
         listener.onPeerConnected(hello, ctx.channel().remoteAddress());
     }
 
@@ -333,7 +335,11 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             answer(ctx, nextPong(ctx));
         } else if (control instanceof ControlFrame.TooLarge notice && peer != null) {
             listener.onFrameTooLarge(peer, notice.bytes());
-        } else if (control != null && !(control instanceof ControlFrame.Probe)) {
+        } else if (control instanceof ControlFrame.Probe probe) {
+            if (probe.age() != null && peer != null && local.ages() != null) {
+                local.ages().onAnnounced(peer.self(), probe.age());
+            }
+        } else if (control != null) {
             closeMisbehaving(ctx, "an unexpected " + control);
         }
     }

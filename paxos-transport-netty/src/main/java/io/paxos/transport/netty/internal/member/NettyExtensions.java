@@ -24,6 +24,9 @@ public interface NettyExtensions extends TransportExtensions {
 
     Optional<SecretSource> secret();
 
+    /** Declares the host on which the node will serve clients, for {@link #isOnLoopback}. */
+    void useClientHost(String host);
+
     /** Returns whether the open connections to and from a peer use TLS. */
     ConnectionSecurity security(NodeId peer);
 

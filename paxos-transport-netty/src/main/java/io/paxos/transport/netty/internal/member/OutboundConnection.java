@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.paxos.internal.transport.DirectoryAge;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.NodeId;
 import io.paxos.transport.CopyRefusal;
@@ -140,7 +141,7 @@ public final class OutboundConnection extends ByteToMessageDecoder {
         }
         ControlFrame frame = ControlCodec.read(in);
         if (frame instanceof ControlFrame.Welcome welcome && state == State.HELLO_SENT) {
-            onWelcome(ctx, welcome.greeting());
+            onWelcome(ctx, welcome.greeting(), welcome.seen());
         } else if (frame instanceof ControlFrame.Refusal refusal && state == State.HELLO_SENT) {
             onRefusal(ctx, refusal);
         } else if (frame instanceof ControlFrame.Receipt && state == State.OPEN) {
@@ -152,12 +153,19 @@ public final class OutboundConnection extends ByteToMessageDecoder {
         }
     }
 
-    private void onWelcome(ChannelHandlerContext ctx, HandshakeInfo answer) {
+    private void onWelcome(ChannelHandlerContext ctx, HandshakeInfo answer, @Nullable DirectoryAge seen) {
         tlsMayBeRejected = false;
         ControlFrame.Refusal refusal = local.registry()
                 .verify(answer, peer, String.valueOf(ctx.channel().remoteAddress()));
         if (refusal != null) {
             closeRefused(ctx, refusal.text());
+            return;
+        }
+        // Any peer's evidence counts, because an old copy does not know the members that were added since.
+        CopyRefusal asCopy = local.ages() == null ? null : local.ages().refusalOf(peer, seen);
+        if (asCopy != null) {
+            closeRefused(ctx, asCopy.detail());
+            local.receiver().refusedAsCopy(asCopy);
             return;
         }
         state = State.OPEN;

@@ -13,6 +13,7 @@ import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.MemberAddress;
+import io.paxos.internal.transport.DirectoryAge;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
@@ -129,6 +130,9 @@ public final class OutboundLink implements PeerConnector.Listener {
         if (!isSendable || !pieces.tryHold(HeldPieces.memoryOf(frame))) {
             local.metrics().framesDropped.increment();
             return;
+        }
+        if (local.ages() != null) {
+            local.ages().onSending(frame.message());
         }
         bytesInFlight.addAndGet(bytes);
         unflushed.add(new Outgoing(frame, bytes, priority));
@@ -276,6 +280,20 @@ public final class OutboundLink implements PeerConnector.Listener {
     /** See {@code TransportExtensions.connectionTo}. */
     public @Nullable MemberAddress connectedProcess() {
         return connector.connectedProcess();
+    }
+
+    /** Sends the directory's age on the open connection. */
+    void announceAge() {
+        EventLoops.executeUnlessShutDown(loop, () -> {
+            OpenConnection connection = open;
+            DirectoryAge age = local.ages() == null ? null : local.ages().age();
+            if (connection != null && age != null) {
+                connection.watchdog().onWrite(); // It closes the connection if the peer reads nothing.
+                connection
+                        .channel()
+                        .writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(new ControlFrame.Probe(age))));
+            }
+        });
     }
 
     void wake() {
@@ -467,6 +485,7 @@ public final class OutboundLink implements PeerConnector.Listener {
         bundleBytesMax = hasBundles ? Math.min(FrameBundles.BYTES_MAX, frameBytesMax) : 0;
         CongestionDetector congestion = detectorFor(answer, Duration.ofNanos(roundTripNanos));
         open = new OpenConnection(channel, frameBytesMax, version, ChannelSecurity.of(channel), watchdog, congestion);
+        announceAge();
     }
 
     /** Keeps the measurements across a reconnection, unless the peer has restarted and may have moved. */

@@ -88,6 +88,13 @@ public final class PeerDirectory {
                         .toList();
     }
 
+    /** Returns whether the hello is for this node, and comes from a peer or from a member of some cluster. */
+    boolean expects(HandshakeInfo hello) {
+        return hello.other().equals(self)
+                && !hello.self().node().equals(self)
+                && (isKnown(hello.self().node()) || hello.announcement().status() == SenderStatus.LISTED);
+    }
+
     boolean isKnown(NodeId node) {
         return !node.equals(self) && (configuredAddresses.containsKey(node) || peersInLog.containsKey(node));
     }

@@ -103,6 +103,10 @@ public final class PeerLinks implements InboundConnection.PeerListener {
                 : link.security().combineWith(local.registry().security(peer));
     }
 
+    void announceAge() {
+        links.values().forEach(OutboundLink::announceAge);
+    }
+
     void closePlainLinks() {
         links.values().forEach(OutboundLink::closeIfPlain);
     }

@@ -55,6 +55,9 @@ public final class RunningTransport {
                 : EventLoops.newGroup(
                         threads, "paxos-" + node + "-io", settings.sockets().ioHandlers());
         this.links = new PeerLinks(local, group);
+        if (local.ages() != null) {
+            local.ages().setOnRaised(links::announceAge);
+        }
         OwnAddress own;
         try {
             if (local.tls() != null) {

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.internal.member;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.EventExecutor;
+import io.paxos.internal.transport.AgeLedger;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.Sockets;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param registry decides which connections to admit
  * @param foundings keeps other clusters of this name away
  * @param duplicates the node ids under which two processes run
+ * @param ages recognizes old copies of directories; null if no node has started the transport
  * @param unidentified inbound connections whose sender has not identified itself yet
  * @param warnings logs warnings that other processes can trigger
  * @param tls null in mode {@link TlsMode#OFF}
@@ -34,6 +36,7 @@ public record TransportContext(
         PeerRegistry registry,
         FoundingCheck foundings,
         DuplicateNodes duplicates,
+        @Nullable AgeLedger ages,
         UnidentifiedConnections unidentified,
         TransportMetrics metrics,
         RateLimitedLog warnings,

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,12 @@ public record TransportSettings(
         Map<NodeId, Address> others = new TreeMap<>(peers);
         others.remove(node);
         return new OwnAddress(bindAddress(node), others.values());
+    }
+
+    /** Returns whether all addresses are on loopback. Looks up no name. */
+    public boolean isOnLoopback() {
+        return Stream.concat(Stream.of(bind, advertise), peers.values().stream())
+                .allMatch(address -> address == null || address.isLoopback());
     }
 
     /** Refuses to listen on an address at which any process of another machine could act as a member. */

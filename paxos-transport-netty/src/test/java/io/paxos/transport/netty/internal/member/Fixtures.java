@@ -80,6 +80,7 @@ public final class Fixtures {
                 new PeerRegistry(self, directory),
                 new FoundingCheck(directory, limits, System::nanoTime),
                 new DuplicateNodes(limits, System::nanoTime),
+                null,
                 new UnidentifiedConnections(limits.unidentifiedConnectionsMax()),
                 new TransportMetrics(),
                 warnings,

@@ -4,18 +4,20 @@ package io.paxos.transport.netty.internal.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.paxos.model.FoundingId;
+import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.member.ControlFrame.Reason;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 public class FoundingCheckTest {
-    private static final Affiliation PRODUCTION = new Affiliation(new FoundingId(1, 1), false, false);
-    private static final Affiliation STAGING = new Affiliation(new FoundingId(2, 2), false, false);
+    private static final Affiliation PRODUCTION = new Affiliation(new FoundingId(1, 1), false);
+    private static final Affiliation STAGING = new Affiliation(new FoundingId(2, 2), false);
     private static final Optional<Reason> ADMITTED = Optional.empty();
 
     private final AtomicLong nanos = new AtomicLong();
@@ -52,15 +54,22 @@ public class FoundingCheckTest {
     }
 
     @Test
-    public void twoFoundingsRefuseEachOtherUnlessOneHasASingleVoter() {
+    public void twoFoundingsRefuseEachOther() {
         directory.affiliate(PRODUCTION);
         assertEquals(Optional.of(Reason.OTHER_FOUNDING), answerTo(2, STAGING));
         assertEquals(ADMITTED, answerTo(2, PRODUCTION));
         assertEquals(ADMITTED, answerTo(2, Affiliation.NONE));
-        assertEquals(ADMITTED, answerTo(2, new Affiliation(STAGING.founding(), true, false)));
+    }
 
-        directory.affiliate(new Affiliation(PRODUCTION.founding(), true, false));
-        assertEquals(ADMITTED, answerTo(2, STAGING));
+    @Test
+    void theNodeLearnsOnceOfEachRefusedPeerAndOfNoUnknownNode() {
+        directory.affiliate(PRODUCTION);
+        var _ = answerTo(2, STAGING);
+        var _ = answerTo(9, STAGING);
+        check.onRefusal(new NodeId(3), "10.0.0.3:7101", new ControlFrame.Refusal(Reason.OTHER_FOUNDING, ""));
+
+        assertEquals(Set.of(new NodeId(2), new NodeId(3)), check.takeOtherFoundings());
+        assertEquals(Set.of(), check.takeOtherFoundings());
     }
 
     @Test
@@ -80,9 +89,7 @@ public class FoundingCheckTest {
     @Test
     void aHelloCarriesTheAffiliation() {
         for (Affiliation each : List.of(
-                PRODUCTION,
-                new Affiliation(FoundingId.NONE, false, true),
-                new Affiliation(STAGING.founding(), true, false))) {
+                PRODUCTION, new Affiliation(FoundingId.NONE, true), new Affiliation(STAGING.founding(), true))) {
             var hello = new ControlFrame.Hello(hello(2, each));
             assertEquals(hello, ControlCodec.decode(ByteBuffer.wrap(ControlCodec.encode(hello))));
         }

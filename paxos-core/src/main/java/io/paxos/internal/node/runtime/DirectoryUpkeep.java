@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.runtime;
+
+import io.paxos.internal.base.ThrowingRunnable;
+import io.paxos.internal.base.health.MonitoredTask;
+import io.paxos.internal.base.health.TaskHealth;
+import io.paxos.internal.base.log.Loggers;
+import io.paxos.internal.model.DurableState;
+import io.paxos.internal.node.driver.Driver;
+import io.paxos.internal.node.work.FoundingPermit;
+import io.paxos.internal.node.work.ReportInbox;
+import io.paxos.internal.transport.AgeLedger;
+import io.paxos.internal.transport.TransportExtensions;
+import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+
+/**
+ * Follows the {@link FoundingPermit} and stores the {@link AgeLedger}. A lone node and a host's placement have one
+ * instance each, and a group's replica has none.
+ */
+final class DirectoryUpkeep {
+    private static final Logger LOG = Loggers.of(DirectoryUpkeep.class);
+
+    private final NodeId self;
+    private final NodeId founder;
+    private final FoundingPermit permit;
+    private final AgeLedger ages;
+    private final ReportInbox inbox;
+    private final Executor fileThread;
+    private final TaskHealth tasks;
+    private final AtomicBoolean isQueued = new AtomicBoolean();
+
+    /** Only the file thread uses this field. */
+    private boolean isPermitRevoked;
+
+    /**
+     * Reads both files. Neither the driver nor the transport may have started.
+     *
+     * @param fileThread runs its tasks in order, and ends before the node gives up its directory
+     */
+    DirectoryUpkeep(
+            NodeComponents node,
+            FoundingPermit permit,
+            Driver driver,
+            ReportInbox inbox,
+            Executor fileThread,
+            TaskHealth tasks)
+            throws IOException {
+        DurableState recovered = node.journal().recovered();
+        this.self = recovered.self().node();
+        this.founder = node.settings().plan().founder();
+        this.permit = permit;
+        this.inbox = inbox;
+        this.fileThread = fileThread;
+        this.tasks = tasks;
+        this.ages = new AgeLedger(
+                node.directory(),
+                recovered.self(),
+                recovered.boot(),
+                new SecureRandom().nextLong(),
+                reason -> LOG.warn("{}: ignores the file age, and begins a new one: {}", self, reason));
+        TransportExtensions.of(node.transport()).useAges(ages);
+        if (recovered.founding() == null) {
+            driver.foundingGate().setMissingStep(permit.missingStep(self, founder));
+        }
+    }
+
+    /**
+     * Queues the work that is due. Called regularly, and never blocks.
+     *
+     * @param belongsToCluster whether the directory has stored a founding
+     */
+    void poll(boolean belongsToCluster) {
+        if (isQueued.compareAndSet(false, true)) {
+            fileThread.execute(() -> {
+                isQueued.set(false);
+                attempt(MonitoredTask.PERMIT, () -> followPermit(belongsToCluster));
+                attempt(MonitoredTask.AGES, ages::store);
+            });
+        }
+    }
+
+    /** Stores the last ages, and deletes a permit that was used a moment ago. The file thread must have ended. */
+    void finish(boolean belongsToCluster) throws IOException {
+        if (belongsToCluster && !isPermitRevoked) {
+            permit.revoke();
+        }
+        ages.store();
+    }
+
+    private void followPermit(boolean belongsToCluster) throws IOException {
+        if (belongsToCluster && !isPermitRevoked) {
+            inbox.put(driver -> driver.foundingGate().setMissingStep(null));
+            permit.revoke();
+            isPermitRevoked = true;
+        } else if (!belongsToCluster && permit.isNeeded()) {
+            String step = permit.missingStep(self, founder);
+            inbox.put(driver -> driver.foundingGate().setMissingStep(step));
+        }
+    }
+
+    private void attempt(MonitoredTask task, ThrowingRunnable<IOException> work) {
+        try {
+            work.run();
+            tasks.onSuccess(task);
+        } catch (IOException failed) {
+            tasks.onFailure(task, failed);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.transport;
+
+import static io.paxos.internal.base.Checks.checkArgument;
+
+/**
+ * A point in the life of a data directory. See {@link AgeLedger}.
+ *
+ * @param boot counts the starts on the directory, from 1. A copy repeats these numbers
+ * @param process a random number of that start, which no copy repeats
+ * @param step how often that process has raised the age, from 1
+ */
+public record DirectoryAge(long boot, long process, long step) {
+    public DirectoryAge {
+        checkArgument(boot >= 1 && step >= 1, "age: boot " + boot + " or step " + step + " is below 1");
+    }
+
+    /** Returns whether the directory reached this age after the other one. Both must belong to one history. */
+    boolean isAfter(DirectoryAge other) {
+        return process == other.process ? step > other.step : boot >= other.boot;
+    }
+}
