@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread at a time may call {@link #store}. Any thread may call the other methods, which never block on a disk.
  */
 public final class AgeLedger {
-    public static final String FILE = "age";
+    private static final String FILE = "age";
 
     private final Storage directory;
     private final long boot;

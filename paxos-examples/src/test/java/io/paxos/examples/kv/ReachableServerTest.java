@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,7 +92,7 @@ class ReachableServerTest {
                 .assertFailed(2, "--client-tls needs --cluster-secret-file");
         Files.writeString(home.resolve("users"), USERS + "default read none");
         run(command + node + CLOSED).assertFailed(4, "remove that line, or set --protected-mode no");
-        assertFalse(Files.exists(home.resolve("data")));
+        assertEquals(List.of("found"), List.of(home.resolve("data").toFile().list()));
     }
 
     @Test

@@ -8,10 +8,10 @@ import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.work.FoundingPermit;
+import io.paxos.internal.node.work.PermitWatch;
 import io.paxos.internal.node.work.ReportInbox;
 import io.paxos.internal.transport.AgeLedger;
 import io.paxos.internal.transport.TransportExtensions;
-import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
@@ -25,17 +25,11 @@ import org.slf4j.Logger;
 final class DirectoryUpkeep {
     private static final Logger LOG = Loggers.of(DirectoryUpkeep.class);
 
-    private final NodeId self;
-    private final NodeId founder;
-    private final FoundingPermit permit;
+    private final PermitWatch permit;
     private final AgeLedger ages;
-    private final ReportInbox inbox;
     private final Executor fileThread;
     private final TaskHealth tasks;
     private final AtomicBoolean isQueued = new AtomicBoolean();
-
-    /** Only the file thread uses this field. */
-    private boolean isPermitRevoked;
 
     /**
      * Reads both files. Neither the driver nor the transport may have started.
@@ -51,10 +45,7 @@ final class DirectoryUpkeep {
             TaskHealth tasks)
             throws IOException {
         DurableState recovered = node.journal().recovered();
-        this.self = recovered.self().node();
-        this.founder = node.settings().plan().founder();
-        this.permit = permit;
-        this.inbox = inbox;
+        this.permit = new PermitWatch(permit, recovered, node.settings().plan(), driver, inbox);
         this.fileThread = fileThread;
         this.tasks = tasks;
         this.ages = new AgeLedger(
@@ -62,11 +53,8 @@ final class DirectoryUpkeep {
                 recovered.self(),
                 recovered.boot(),
                 new SecureRandom().nextLong(),
-                reason -> LOG.warn("{}: ignores the file age, and begins a new one: {}", self, reason));
+                reason -> LOG.warn("{}: ignores the file age, and begins a new one: {}", node.name(), reason));
         TransportExtensions.of(node.transport()).useAges(ages);
-        if (recovered.founding() == null) {
-            driver.foundingGate().setMissingStep(permit.missingStep(self, founder));
-        }
     }
 
     /**
@@ -78,7 +66,7 @@ final class DirectoryUpkeep {
         if (isQueued.compareAndSet(false, true)) {
             fileThread.execute(() -> {
                 isQueued.set(false);
-                attempt(MonitoredTask.PERMIT, () -> followPermit(belongsToCluster));
+                attempt(MonitoredTask.PERMIT, () -> permit.poll(belongsToCluster));
                 attempt(MonitoredTask.AGES, ages::store);
             });
         }
@@ -86,21 +74,8 @@ final class DirectoryUpkeep {
 
     /** Stores the last ages, and deletes a permit that was used a moment ago. The file thread must have ended. */
     void finish(boolean belongsToCluster) throws IOException {
-        if (belongsToCluster && !isPermitRevoked) {
-            permit.revoke();
-        }
+        permit.poll(belongsToCluster);
         ages.store();
-    }
-
-    private void followPermit(boolean belongsToCluster) throws IOException {
-        if (belongsToCluster && !isPermitRevoked) {
-            inbox.put(driver -> driver.foundingGate().setMissingStep(null));
-            permit.revoke();
-            isPermitRevoked = true;
-        } else if (!belongsToCluster && permit.isNeeded()) {
-            String step = permit.missingStep(self, founder);
-            inbox.put(driver -> driver.foundingGate().setMissingStep(step));
-        }
     }
 
     private void attempt(MonitoredTask task, ThrowingRunnable<IOException> work) {

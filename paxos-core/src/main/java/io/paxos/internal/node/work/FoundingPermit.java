@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param isNeeded whether the founder waits for the file
  */
 public record FoundingPermit(Storage directory, String path, boolean isNeeded) {
-    public static final String FILE = "found";
+    private static final String FILE = "found";
 
     private static final Pattern PLAIN_PATH = Pattern.compile("[\\w/.:@+=,-]+");
 
     /** Returns null if the permit is granted or not needed, and otherwise the step that grants it. */
-    public @Nullable String missingStep(NodeId self, NodeId founder) throws IOException {
+    @Nullable
+    String missingStep(NodeId self, NodeId founder) throws IOException {
         boolean isFounder = self.equals(founder);
         if (!isNeeded || (isFounder && directory.status(FILE) != null)) {
             return null;
@@ -38,7 +39,7 @@ public record FoundingPermit(Storage directory, String path, boolean isNeeded) {
     }
 
     /** Deletes the file durably, if it exists. */
-    public void revoke() throws IOException {
+    void revoke() throws IOException {
         if (directory.status(FILE) != null) {
             directory.delete(FILE);
             directory.force();
