@@ -132,7 +132,10 @@ final class HostMutants {
                                 "HostCrashTest#aHostConfirmsAStopOnlyAfterItsReplicaIsDurablyKept",
                                 "the replica stops before a simulated restore ends"),
                 Mutant.of("move-ignores-holds", "M10", "a move deletes the last replica that holds a reader's entries")
-                        .in("HoldCoverage", "isDead.test(voter)", "!isDead.test(voter)")
+                        .in(
+                                "HoldCoverage",
+                                "isDead.test(voter) && keepsWitness && copiesWithout(voter, name, answers) > 0",
+                                "!isDead.test(voter)")
                         .caughtBy(
                                 "ReplicaHoldsTest#theLastRunningVoterWithAHoldStays",
                                 "a simulated reader accepts a trimmed log on another node"),
@@ -147,12 +150,25 @@ final class HostMutants {
                                 "a move deletes the held log of a voter with a full disk")
                         .in("HostAbsences", "leader::isRunning", "leader::answers")
                         .caughtBy(
-                                "MoveStepsTest#holderWithAFullDiskStaysUntilItsReplicaStops",
+                                "WitnessMoveTest#aHolderWithAFullDiskIsNotDead",
                                 "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of("silent-voter-counts-as-a-copy", "M10", "a move relies on the hold of a failed replica")
-                        .in("MoveSteps", "leader::answers", "voter -> !absences.isDead(group.number(), voter)")
+                        .in(
+                                "MoveSteps",
+                                "voter), leader::answers)",
+                                "voter), voter -> !absences.isDead(group.number(), voter))")
                         .caughtBy(
                                 "MoveStepsTest#silentVoterIsNoCopyFromTheStartOfAMove",
+                                "a simulated reader accepts a trimmed log on another node"),
+                Mutant.of("move-drops-last-holder", "M10", "a move deletes the unread entries of a host that reboots")
+                        .in("HoldCoverage", "&& copiesWithout(voter, name, answers) > 0", "")
+                        .caughtBy(
+                                "WitnessMoveTest#theLastHolderStaysUntilAnOperatorGivesItUp",
+                                "a simulated reader accepts a trimmed log on another node"),
+                Mutant.of("forced-change-drops-last-holder", "M10", "an interrupted move deletes unread entries")
+                        .in("MoveSteps", "&& !group.holds().isLastHolder(voter, leader::answers)", "")
+                        .caughtBy(
+                                "WitnessMoveTest#anInterruptedMoveKeepsTheLastHolderToo",
                                 "a simulated reader accepts a trimmed log on another node"),
                 Mutant.of("rewound-hold-not-reported", "M10", "a move misses that a reader has moved back")
                         .in("ReplicaHolds", "slotOf(name) >= earlier.slotOf(name)", "slotOf(name) > 0")

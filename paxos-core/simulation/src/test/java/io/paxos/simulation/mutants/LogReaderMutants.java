@@ -95,7 +95,7 @@ final class LogReaderMutants {
                                 "dead-voter-leaves-a-minority",
                                 "M10",
                                 "the removal of a dead voter leaves one holder of three")
-                        .in("HoldCoverage", "copiesWithout(voter, name, answers) == 0", "true")
+                        .in("HoldCoverage", "isDead.test(voter) && keepsWitness", "isDead.test(voter)")
                         .caughtBy(
                                 "ReplicaHoldsTest#aDeadVoterStaysWhileItsRemovalWouldLeaveAHoldOnAMinority",
                                 "no voter dies while the simulated reader is stopped"));

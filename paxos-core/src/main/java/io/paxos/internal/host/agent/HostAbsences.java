@@ -12,9 +12,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a voter counts as dead, so that a move no longer waits for its holds. Either its host stays unreachable,
- * or its replica stays silent. No reader and no release can reach a failed replica on a running host. A voter in a
- * crash loop counts as dead too, while it is down.
+ * Decides when a voter counts as dead, so that the move of a group with a witness no longer waits for it. Either its
+ * host stays unreachable, or its replica stays silent. A voter in a crash loop counts as dead too, while it is down.
+ *
+ * <p>No absence removes the last replica with a reader's unread entries. Only an operator gives those up.
  */
 final class HostAbsences {
     /** How many election timeouts a voter may be absent. A restart takes fewer. */

@@ -32,7 +32,12 @@ final class MoveSteps {
     static List<MembershipEdits> due(Placement placement, GroupRecord group, LeaderView leader, HostAbsences absences) {
         Membership base = Objects.requireNonNull(group.log()).settled();
         if (base.version() != leader.history().current().version()) {
-            return withoutLostFullVoters(placement, group, leader, voter -> absences.isDead(group.number(), voter));
+            return withoutLostFullVoters(
+                    placement,
+                    group,
+                    leader,
+                    voter -> absences.isDead(group.number(), voter)
+                            && !group.holds().isLastHolder(voter, leader::answers));
         }
         List<NodeId> voters = base.voters().stream().map(MemberId::node).toList();
         MembershipEdits request = MembershipEdits.basedOn(base.version());

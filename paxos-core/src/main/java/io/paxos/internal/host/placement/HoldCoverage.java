@@ -21,14 +21,14 @@ public record HoldCoverage(GroupRecord group) {
 
     /**
      * Returns the surplus voters that the promoted host may replace. Each hold of such a voter must be covered by the
-     * promoted host, or by a majority without that voter. A dead voter serves no reader, so it may leave with a hold
-     * that no answering voter has. Otherwise it stays too: without its successor, every quorum includes a holder.
+     * promoted host, or by a majority without that voter. That holds for a dead voter too, because it may only reboot.
+     * Without its successor, every quorum includes a holder.
      *
      * <p>One remaining copy is not enough. Suppose only A has the hold, and restarts. B and C trim the slots that A has
      * missed. A must then install a snapshot, which replaces its log. With a majority, every quorum includes a holder.
      *
-     * <p>With a witness, a dead voter leaves in any case. All members then keep the slots that A has missed. And the
-     * witness would fill up while the move waits.
+     * <p>With a witness, a dead voter leaves if one other voter has its holds. All members then keep the slots that A
+     * has missed. And the witness would fill up while the move waits.
      *
      * @param answers selects the voters that count as a copy. A silent one may have failed long before the move
      */
@@ -37,9 +37,16 @@ public record HoldCoverage(GroupRecord group) {
                 && group.target().stream().anyMatch(group::isWitness);
         return surplusVoters().stream()
                 .filter(voter -> holdsThatNeed(voter, promoted, answers).stream()
-                        .allMatch(name ->
-                                isDead.test(voter) && (keepsWitness || copiesWithout(voter, name, answers) == 0)))
+                        .allMatch(
+                                name -> isDead.test(voter) && keepsWitness && copiesWithout(voter, name, answers) > 0))
                 .toList();
+    }
+
+    /** Returns whether the voter has unread entries that no answering voter has. */
+    public boolean isLastHolder(NodeId voter, Predicate<NodeId> answers) {
+        ReplicaHolds holds = holdsOf(voter);
+        return holds.slots().keySet().stream()
+                .anyMatch(name -> !holds.isTrimmed(name) && copiesWithout(voter, name, answers) == 0);
     }
 
     private List<String> holdsThatNeed(NodeId voter, NodeId promoted, Predicate<NodeId> answers) {

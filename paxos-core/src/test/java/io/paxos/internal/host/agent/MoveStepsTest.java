@@ -44,7 +44,6 @@ class MoveStepsTest {
     private final HostAbsences absences = new HostAbsences(TIMEOUT_MILLIS);
     private Placement placement = moving();
     private long knownChosen = 9;
-    private List<NodeId> fullDisks = List.of();
     private List<NodeId> unreachable = List.of();
 
     private static Placement moving() {
@@ -70,7 +69,7 @@ class MoveStepsTest {
                 Map.of(),
                 List.of(),
                 MemberReleases.NONE,
-                fullDisks);
+                List.of());
         DriverStatus status = HolderStatuses.of(BASE.voters().get(0), false);
         var leader = new LeaderView(status, members, answering::contains, TIMEOUT_MILLIS);
         absences.observeVoters(placement.groups().get(1), leader);
@@ -80,12 +79,13 @@ class MoveStepsTest {
     }
 
     @Test
-    void unreachableHolderLeavesOnlyOnceItCountsAsDead() {
+    void theLastHolderStaysHoweverLongItIsUnreachableUntilAnOperatorGivesItUp() {
         unreachable = nodes(3);
         hold(3);
         assertNull(next(nodes(1, 2, 4), 0));
-        assertNull(next(nodes(1, 2, 4), DEAD_MILLIS - 1));
-        assertEquals(PROMOTION, next(nodes(1, 2, 4), DEAD_MILLIS));
+        assertNull(next(nodes(1, 2, 4), 1_000 * DEAD_MILLIS));
+        placement = plan(placement, planner -> planner.drainHost(n(3), true));
+        assertEquals(PROMOTION, next(nodes(1, 2, 4), 1_000 * DEAD_MILLIS));
     }
 
     @Test
@@ -106,14 +106,10 @@ class MoveStepsTest {
     }
 
     @Test
-    void holderWithAFullDiskStaysUntilItsReplicaStops() {
+    void theLastHolderStaysWhileItsReplicaHasFailed() {
         hold(3);
-        fullDisks = nodes(3);
         assertNull(next(nodes(1, 2, 4), 0));
-        assertNull(next(nodes(1, 2, 4), DEAD_MILLIS));
-        fullDisks = nodes();
-        assertNull(next(nodes(1, 2, 4), 2 * DEAD_MILLIS));
-        assertEquals(PROMOTION, next(nodes(1, 2, 4), 3 * DEAD_MILLIS));
+        assertNull(next(nodes(1, 2, 4), 1_000 * DEAD_MILLIS));
     }
 
     @Test

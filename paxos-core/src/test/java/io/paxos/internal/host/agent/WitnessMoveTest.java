@@ -38,6 +38,7 @@ class WitnessMoveTest {
     private Placement placement;
     private MembershipHistory history;
     private List<NodeId> wiped = List.of();
+    private List<NodeId> fullDisks = List.of();
 
     private static MemberId member(NodeId host) {
         return new MemberId(host, host.number() >= 7 ? Incarnation.ofWitness(1) : new Incarnation(host.number()));
@@ -83,7 +84,7 @@ class WitnessMoveTest {
     private List<MembershipEdits> due(List<NodeId> answering, long nowMillis) {
         List<MemberProgress> progress =
                 answering.stream().map(node -> new MemberProgress(node, 9, 0)).toList();
-        var members = new MembersView(history, Map.of(), progress, Map.of(), wiped, MemberReleases.NONE, List.of());
+        var members = new MembersView(history, Map.of(), progress, Map.of(), wiped, MemberReleases.NONE, fullDisks);
         var leader = new LeaderView(HolderStatuses.of(member(n(1)), false), members, host -> true, TIMEOUT_MILLIS);
         GroupRecord group = placement.groups().get(1);
         absences.observe(placement.hosts().keySet(), host -> true, nowMillis);
@@ -174,13 +175,47 @@ class WitnessMoveTest {
         assertEquals(List.of(MembershipEdits.basedOn(3).promote(n(3)).onlyWith(member(n(3)))), due(nodes(3, 7), 0));
     }
 
+    private void hold(int host) {
+        var hold = new Report.Holds(assignment(placement, 1, host), new Incarnation(host), HolderStatuses.HOLDS);
+        placement = accepted(placement, reports(hold));
+    }
+
+    @Test
+    void aHolderWithAFullDiskIsNotDead() {
+        move(nodes(1, 2, 7), nodes(1, 3, 7));
+        hold(1);
+        hold(2);
+        fullDisks = nodes(2);
+        assertEquals(List.of(), due(nodes(3, 7), 0));
+        assertEquals(List.of(), due(nodes(3, 7), DEAD_MILLIS));
+    }
+
+    @Test
+    void theLastHolderStaysUntilAnOperatorGivesItUp() {
+        move(nodes(1, 2, 7), nodes(1, 3, 7));
+        hold(2);
+        assertEquals(List.of(), due(nodes(3, 7), 0));
+        assertEquals(List.of(), due(nodes(3, 7), DEAD_MILLIS));
+        drain(2, true);
+        assertEquals(List.of(promotion(3).remove(n(2))), due(nodes(3, 7), DEAD_MILLIS));
+    }
+
+    @Test
+    void anInterruptedMoveKeepsTheLastHolderToo() {
+        interruptMove(nodes(1, 2, 7), nodes(1, 3, 7));
+        hold(3);
+        drain(3, false);
+        assertEquals(List.of(), due(nodes(7), 0));
+        assertEquals(List.of(), due(nodes(7), DEAD_MILLIS));
+        drain(3, true);
+        assertEquals(List.of(forced().remove(n(3))), due(nodes(7), DEAD_MILLIS));
+    }
+
     @Test
     void theHoldOfAStoppedReaderKeepsARunningVoterButNoDeadOne() {
         move(nodes(1, 2, 7), nodes(1, 3, 7));
-        for (int host = 1; host <= 2; host++) {
-            var hold = new Report.Holds(assignment(placement, 1, host), new Incarnation(host), HolderStatuses.HOLDS);
-            placement = accepted(placement, reports(hold));
-        }
+        hold(1);
+        hold(2);
         assertEquals(List.of(), due(nodes(2, 3, 7), 0));
         assertEquals(List.of(), due(nodes(3, 7), 0));
         assertEquals(List.of(promotion(3).remove(n(2))), due(nodes(3, 7), DEAD_MILLIS));

@@ -127,10 +127,10 @@ class ReplicaHoldsTest {
     }
 
     @Test
-    void onlyADeadHostLeavesWithItsHold() {
+    void aDeadHostStaysWithItsHold() {
         hold(2, "audit");
         assertEquals(nodes(3), removableFor(4));
-        assertEquals(nodes(2, 3), group().holds().removableVoters(n(4), n(2)::equals, nodes(1, 3)::contains));
+        assertEquals(nodes(3), removableWhileN2IsDead());
     }
 
     @Test
@@ -142,7 +142,7 @@ class ReplicaHoldsTest {
         assertEquals(nodes(2, 3), removableWhileN2IsDead(), "the successor has the hold");
         hold(4, ReplicaHolds.NONE);
         hold(1, ReplicaHolds.NONE);
-        assertEquals(nodes(2, 3), removableWhileN2IsDead(), "a release need not reach the dead voter");
+        assertEquals(nodes(3), removableWhileN2IsDead(), "only the dead voter has the hold");
     }
 
     private List<NodeId> removableWhileN2IsDead() {
