@@ -110,7 +110,7 @@ groups:
       - alert: PaxosStateDiverged
         expr: >-
           paxos_diverged == 1 or increase(paxos_divergences_total[1h]) > 0
-          or ignoring (code, group) paxos_health_problems{code="diverged"} > 0
+          or ignoring (code, group) paxos_health_problems{code=~"diverged|state_withheld"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -529,8 +529,9 @@ public final class NodeBuilder {
      * while one of two full voters is down, or two of four. It needs the cluster's name and timeouts, but not
      * {@link #leasedReads}. It sees all commands. It cannot be the source of a backup or a restore.
      *
-     * <p>A witness cannot tell which state is right. So if two full voters diverge, neither stops. If a full voter is
-     * lost during a membership change, remove it with {@link MembershipChange#force}.
+     * <p>A witness cannot tell which state is right. So if the digests of two full voters differ, only the one with the
+     * lower id serves. If a full voter is lost during a membership change, remove it with
+     * {@link MembershipChange#force}.
      * <table>
      *   <caption>What the health reports about a witness</caption>
      *   <tr><th>Text</th><th>Meaning</th></tr>

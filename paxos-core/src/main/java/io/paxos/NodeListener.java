@@ -38,8 +38,8 @@ public interface NodeListener {
 
     /**
      * Reports that another member has a different log, {@link StateMachine#digest} or command results. This node
-     * continues to run. Called once while the difference lasts. If the node stops because of a difference, it calls
-     * {@link #failed}. See {@link StateMachine#release}.
+     * continues to run, but may answer no caller. Called once while the difference lasts. If the node stops because of
+     * a difference, it calls {@link #failed}. See {@link StateMachine#release}.
      *
      * @param reason the slot, both hashes, the other member and the possible causes
      */

@@ -155,9 +155,9 @@ public interface StateMachine {
     }
 
     /**
-     * Returns a hash of the whole state. Members of the same {@link #release} compare it every 256 slots, and when a
-     * node has started. A node stops if a majority of the voters agrees on another digest. The members of one log also
-     * compare it every 30 seconds while commands arrive, and only report a difference then.
+     * Returns a hash of the whole state. Members of the same {@link #release} compare it every 256 slots, when a
+     * node has started, and at least every 30 seconds while commands arrive. A node stops if a majority of the voters
+     * agrees on another digest. If no majority agrees, only the nodes with one of the digests keep serving.
      *
      * <p>No command is applied during the call, so update the hash as the state changes.
      *

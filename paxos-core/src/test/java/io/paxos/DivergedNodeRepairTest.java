@@ -48,7 +48,7 @@ class DivergedNodeRepairTest {
                 .withRelease(release, command -> 1);
     }
 
-    /** Applies a command, and keeps its effect in a snapshot on each node. A restart then causes a comparison. */
+    /** Applies a command, and keeps its effect in a snapshot on each node that a comparison has not stopped yet. */
     private static TestCluster<StateMachine> diverge(IntFunction<StateMachine> faulty) {
         TestCluster<StateMachine> cluster =
                 TestCluster.<StateMachine>builder(() -> faulty.apply(3)).build();
@@ -56,9 +56,14 @@ class DivergedNodeRepairTest {
             cluster.start(number, faulty.apply(number), builder -> {});
         }
         cluster.nodes().forEach(node -> node.awaitReady(TIMEOUT));
-        cluster.node(1).submitAndWait(new byte[1], TIMEOUT);
+        long slot = ((Outcome.Done) cluster.node(1).execute(new byte[1]).join())
+                .position()
+                .slot();
         for (PaxosNode node : cluster.nodes()) {
-            node.catchUp().thenCompose(done -> node.snapshot()).join();
+            eventually(
+                    "the command",
+                    () -> node.status().applied() >= slot || !node.health().isLive());
+            node.snapshot().exceptionally(stopped -> 0L).join();
         }
         return cluster;
     }
@@ -74,13 +79,15 @@ class DivergedNodeRepairTest {
 
     private static void restartAll(TestCluster<StateMachine> cluster, Supplier<StateMachine> corrected) {
         for (int number = 3; number >= 1; number--) {
-            cluster.restart(cluster.node(number), corrected).awaitReady(TIMEOUT);
+            PaxosNode node = cluster.restart(cluster.node(number), corrected);
+            eventually("a leader", () -> node.leader().isPresent());
         }
     }
 
     /** Gives the node the state of n1. */
     private void replaceState(TestCluster<StateMachine> cluster, int number, StateMachine corrected)
             throws IOException {
+        cluster.node(1).awaitReady(TIMEOUT);
         String snapshot = SnapshotSource.fileOf(cluster.node(1).snapshot().join());
         cluster.stop(cluster.node(number));
         cluster.node(1).submitAndWait(new byte[1], TIMEOUT);
@@ -168,9 +175,7 @@ class DivergedNodeRepairTest {
     @Test
     void aCorrectedNodeIsNotOutvotedByTheFaultyMajority() throws IOException {
         try (var cluster = diverge(number -> marking(number == 3 ? "ba" : "ab", true, 1))) {
-            while (cluster.node(3).health().isLive()) {
-                cluster.node(1).submitAndWait(new byte[1], TIMEOUT);
-            }
+            eventually("the stop", () -> !cluster.node(3).health().isLive());
             assertTrue(reports(cluster.node(3)), cluster.node(3).health()::toString);
 
             restartAll(cluster, () -> marking("x", true, 2));
@@ -197,8 +202,9 @@ class DivergedNodeRepairTest {
     @Test
     void threeDifferentStoresAreRepaired() throws IOException {
         try (var cluster = diverge(number -> store(number, 1))) {
-            cluster.restart(cluster.node(3));
-            eventually("the report", () -> reports(cluster.node(1)));
+            for (PaxosNode node : List.of(cluster.node(2), cluster.node(3))) {
+                eventually("the report", () -> reports(node) && !node.health().isReady());
+            }
 
             restartAll(cluster, () -> store(0, 2));
             replaceState(cluster, 2, store(0, 2));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes with stores and without a digest. Node n3 computes one wrong result, and restarts. */
+/** Real nodes with stores and without a digest. Node n3 computes one wrong result. */
 @Tag("slow")
 class DivergedStoreTest {
     @TempDir
@@ -71,9 +71,9 @@ class DivergedStoreTest {
     @Test
     void markedStoreServesNoStartNoBackupAndNoRestore() throws IOException {
         try (TestCluster<Store> cluster = TestCluster.of(3, () -> new Store(1))) {
+            PaxosNode diverged = cluster.node(3);
+            String snapshot = SnapshotSource.fileOf(diverged.snapshot().join());
             miscalculate(cluster);
-            String snapshot = SnapshotSource.fileOf(cluster.node(3).snapshot().join());
-            PaxosNode diverged = cluster.restart(cluster.node(3));
             cluster.await("the stop", diverged::needsOperator);
             cluster.stop(diverged);
 
@@ -87,7 +87,8 @@ class DivergedStoreTest {
                     () -> Backup.restore(directory, scratch.resolve("new"), new ClusterId("new"), new NodeId(1)));
 
             Files.move(directory.resolve("store/current"), directory.resolve("wrong-store"));
-            assertEquals(2, SumStore.sumOf(cluster.start(3).submitAndWait(new byte[1], TIMEOUT)));
+            cluster.start(3).awaitReady(TIMEOUT);
+            assertEquals(2, SumStore.sumOf(cluster.node(3).submitAndWait(new byte[1], TIMEOUT)));
             assertTrue(Files.exists(directory.resolve(snapshot + ".diverged")));
             assertFalse(Files.exists(directory.resolve("stopped-as-diverged")));
         }

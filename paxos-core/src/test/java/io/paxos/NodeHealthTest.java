@@ -18,6 +18,7 @@ import io.paxos.internal.node.driver.ServiceState;
 import io.paxos.internal.node.driver.member.ClusterView;
 import io.paxos.internal.node.driver.read.LogAccount;
 import io.paxos.internal.node.driver.read.LogStatus;
+import io.paxos.internal.node.driver.state.ComparisonStatus;
 import io.paxos.internal.node.driver.state.SnapshotStatus;
 import io.paxos.internal.node.runtime.report.StallReport;
 import io.paxos.internal.protocol.ReplicaStatus;
@@ -77,7 +78,7 @@ class NodeHealthTest {
                 floor,
                 snapshots,
                 null,
-                null,
+                ComparisonStatus.NONE,
                 0,
                 0,
                 Map.of(),

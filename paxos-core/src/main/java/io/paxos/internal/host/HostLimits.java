@@ -55,6 +55,9 @@ public final class HostLimits {
     /** Written under the lock of this object. */
     private volatile int highestAgreedRelease = 1;
 
+    /** The number of running replicas. Written under the lock of {@link #woken}. */
+    private volatile int joined;
+
     HostLimits(long backlogBytesMax, WritePermits permits) {
         this.backlogBytesMax = backlogBytesMax;
         this.permits = permits;
@@ -178,13 +181,26 @@ public final class HostLimits {
 
         @Override
         public void join(NodeLoad load) {
+            count(this.load == null ? 1 : 0);
             this.load = load;
             onAsked();
         }
 
         @Override
         public void leave() {
+            count(load == null ? 0 : -1);
             load = null;
+        }
+
+        private void count(int change) {
+            synchronized (woken) {
+                joined += change;
+            }
+        }
+
+        @Override
+        public int nodes() {
+            return joined;
         }
 
         @Override

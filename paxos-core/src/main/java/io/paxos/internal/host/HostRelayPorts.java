@@ -37,7 +37,11 @@ record HostRelayPorts<N extends HostedNode>(
     @Override
     public @Nullable RelayTarget replica(int group) {
         N replica = core.requestReplica(group);
-        return replica == null || replica.failure() != null || replica.failedCommand() != null || replica.isWitness()
+        return replica == null
+                        || replica.failure() != null
+                        || replica.failedCommand() != null
+                        || replica.isWitness()
+                        || replica.status().isWithheld()
                 ? null
                 : platform.relayTargetOf(replica);
     }

@@ -781,6 +781,9 @@ public sealed interface Message {
         }
     }
 
+    /** The answer of a member that votes, but answers no caller from its state. Needs frame version 8. */
+    record WithheldAnswer(ComparisonAnswer answer) implements Message {}
+
     // ---- slow links ------------------------------------------------------------------------------------------
 
     /**

@@ -468,6 +468,12 @@ enum MessageKind {
                     in.getHash(),
                     in.getBoolean(),
                     in.getInt())),
+    WITHHELD_ANSWER(
+            180,
+            8,
+            Message.WithheldAnswer.class,
+            (m, out) -> COMPARISON_ANSWER.write(m.answer(), out),
+            in -> new Message.WithheldAnswer((Message.ComparisonAnswer) COMPARISON_ANSWER.read(in))),
     DECLARATION(
             172,
             7,

@@ -182,7 +182,7 @@ class FrameRoundTripTest {
                         .as((slot, index) -> new Message.FailedAt(new Position(slot, index)));
             case COMPARISON_ORDER ->
                 Combinators.combine(slots(), Arbitraries.of(true, false)).as(Message.ComparisonOrder::new);
-            case COMPARISON_ANSWER ->
+            case COMPARISON_ANSWER, WITHHELD_ANSWER ->
                 Combinators.combine(
                                 slots(),
                                 Arbitraries.integers().greaterOrEqual(0),
@@ -192,7 +192,9 @@ class FrameRoundTripTest {
                                 hashes(),
                                 Arbitraries.of(true, false),
                                 Arbitraries.integers().greaterOrEqual(0))
-                        .as(Message.ComparisonAnswer::new);
+                        .as(Message.ComparisonAnswer::new)
+                        .map(answer ->
+                                kind == MessageKind.WITHHELD_ANSWER ? new Message.WithheldAnswer(answer) : answer);
             case REMEMBERED ->
                 Combinators.combine(ballotsOrNone(), prefixes(), ballotsOrNone())
                         .as(Message.Remembered::new);

@@ -155,16 +155,14 @@ final class SampleFrames {
                 new Message.PrefixAge(99, 100),
                 new Message.FailedAt(new Position(97, 98)),
                 new Message.ComparisonOrder(90, true),
-                new Message.ComparisonAnswer(
-                        91,
-                        92,
-                        OptionalLong.empty(),
-                        OptionalLong.of(93),
-                        OptionalLong.of(94),
-                        OptionalLong.of(95),
-                        true,
-                        96),
+                comparisonAnswer(),
+                new Message.WithheldAnswer(comparisonAnswer()),
                 new Message.Declaration(List.of(new NodeId(1), new NodeId(4)), List.of(new NodeId(2)), true));
+    }
+
+    private static Message.ComparisonAnswer comparisonAnswer() {
+        return new Message.ComparisonAnswer(
+                91, 92, OptionalLong.empty(), OptionalLong.of(93), OptionalLong.of(94), OptionalLong.of(95), true, 96);
     }
 
     static MessageFrame frame(Message message) {

@@ -27,7 +27,7 @@ class MessageRoutingTest {
         MessageTable.assertClassified(MessageRoutingTest::handler, """
                 driver: SnapshotRequest SnapshotPiece StateHashes Receiving Addresses MemberState
                 driver: SnapshotOrder SnapshotPending Beat Relayed ClockReading WitnessState
-                driver: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
+                driver: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer WithheldAnswer
                 core: PrefixAge Declaration
                 core: ReaderReport ReaderGrant
                 core: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal FollowRequest
@@ -60,7 +60,7 @@ class MessageRoutingTest {
                 no promise: Receiving Addresses MemberState Admission ProgressRequest ChangeRequest ChangeAnswer
                 no promise: SnapshotOrder SnapshotPending Beat Relayed ClockReading
                 no promise: ReaderReport ReaderGrant WitnessState
-                no promise: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
+                no promise: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer WithheldAnswer
                 no promise: PrefixAge Declaration
                 """);
     }
@@ -83,7 +83,7 @@ class MessageRoutingTest {
                 reacts: ProgressRequest ChangeRequest ChangeAnswer
                 silent: Admission DurableProgress Receiving Addresses MemberState
                 silent: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState
-                silent: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
+                silent: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer WithheldAnswer
                 silent: PrefixAge Declaration
                 silent: FoundingOffer FoundingAdopted FoundingRefusal FollowAnswer Canvass CanvassReply Prepare
                 silent: Promise Accept Accepted Rejected Heartbeat HeartbeatAck ChosenNotice LeadershipOffer
@@ -102,7 +102,7 @@ class MessageRoutingTest {
                 reacts: Heartbeat ChosenNotice CatchUpRequest ChosenValues ClientRefused Learned ProgressRequest
                 silent: Receiving Addresses MemberState CatchUpPage Admission DurableProgress ChangeRequest ChangeAnswer
                 silent: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState
-                silent: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
+                silent: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer WithheldAnswer
                 silent: PrefixAge Declaration
                 silent: FoundingGreeting FoundingOffer FoundingAdopted FoundingActivation FoundingRefusal
                 silent: FollowRequest FollowAnswer Canvass CanvassReply Prepare Promise Accept Accepted Rejected

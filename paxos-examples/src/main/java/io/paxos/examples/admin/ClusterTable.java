@@ -57,10 +57,16 @@ final class ClusterTable {
                 : nodes.stream().noneMatch(node -> node.has("leader"))) {
             return EXIT_CODE_NO_LEADER;
         }
-        if (!answers.stream().allMatch(answer -> answer.info().isYes("ready"))) {
+        if (!answers.stream().allMatch(answer -> answer.info().isYes("ready"))
+                || nodes.stream().anyMatch(ClusterTable::withholdsState)) {
             return EXIT_CODE_SOME_NOT_READY;
         }
         return restartObstacles().isEmpty() ? 0 : EXIT_CODE_NOT_RESTARTABLE;
+    }
+
+    /** A host stays ready while it serves any other group. */
+    private static boolean withholdsState(InfoFields node) {
+        return node.text("reason_codes").contains("state_withheld");
     }
 
     /** Like the other exit codes, this concerns only the listed nodes. */

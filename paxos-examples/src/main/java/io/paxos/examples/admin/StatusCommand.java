@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "0:All listed nodes are ready.",
             "1:The nodes belong to different clusters.",
             "2:The arguments are invalid.",
-            "3:Some nodes are not ready or do not answer.",
+            "3:Some nodes are not ready or do not answer, or a replica withholds its state.",
             "4:No node reports a leader, or a group has none.",
             "5:All are ready, but restart none: a node has no vote, a membership change is incomplete, a listed"
                     + " node cannot reach a listed voter, or a group moves or lacks a voter."

@@ -40,6 +40,12 @@ class ClusterTableTest {
     }
 
     @Test
+    void aReadyHostWithAWithheldReplicaFails() {
+        assertEquals(3, new ClusterTable(List.of(answer("node:n2 reason_codes:disk,state_withheld"))).exitCode());
+        assertEquals(0, new ClusterTable(List.of(answer("node:n2 reason_codes:bytes_differ"))).exitCode());
+    }
+
+    @Test
     void membersThatWereNotAskedAreListedAndDoNotAffectTheExitCode() {
         ClusterTable table = new ClusterTable(List.of(answer("node:n2")));
 

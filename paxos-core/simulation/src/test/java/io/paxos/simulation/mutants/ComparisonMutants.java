@@ -2,6 +2,7 @@
 package io.paxos.simulation.mutants;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Bugs of the comparison of states by the clock. */
 final class ComparisonMutants {
@@ -14,20 +15,83 @@ final class ComparisonMutants {
                 .caughtBy("StateComparisonTest#" + test, "simulated members do not diverge");
     }
 
+    private static Mutant ruling(String id, String story, String type, String original, String changed, String test) {
+        return Mutant.of(id, "C2", story)
+                .in(type, original, changed)
+                .caughtBy("WithheldStateTest#" + test, "simulated members do not diverge");
+    }
+
     static List<Mutant> all() {
+        return Stream.concat(ofSchedule().stream(), ofRulings().stream()).toList();
+    }
+
+    private static List<Mutant> ofRulings() {
+        return List.of(
+                ruling(
+                        "contradicted-digest-serves",
+                        "a quiet member keeps a digest that a majority contradicts",
+                        "ComparisonRound",
+                        "List.of(Subject.DIGEST, Subject.RESULTS, Subject.BYTES)",
+                        "List.of(Subject.RESULTS, Subject.BYTES)",
+                        "aDigestThatAMajorityContradictsStopsItsMemberSoonAfterTheFirstCommand"),
+                ruling(
+                        "withheld-state-takes-commands",
+                        "a member with other bytes takes commands",
+                        "Driver",
+                        "else if (standing.isWithheld()) { limiter",
+                        "else if (false) { limiter",
+                        "aMemberWithOtherBytesVotesButAnswersNothing"),
+                ruling(
+                        "withheld-state-gives-results",
+                        "a command in flight gets the result of a wrong state",
+                        "Driver",
+                        "session.onWithheld();",
+                        "",
+                        "aCommandInFlightGetsNoResultOnceTheStateIsWithheld"),
+                ruling(
+                        "withheld-state-is-offered",
+                        "a member passes its wrong state on",
+                        "SnapshotProvider",
+                        "isWithheld.getAsBoolean() && !from.isWitness()",
+                        "false",
+                        "aWithholdingMemberOffersNoSnapshot"),
+                ruling(
+                        "keeper-chosen-early",
+                        "a member yields although a majority may still agree with it",
+                        "ComparisonRound",
+                        "if (awaitsAnswers &&",
+                        "if (false &&",
+                        "aLateAnswerStillCompletesAMajority"),
+                ruling(
+                        "last-serving-member-stops",
+                        "members that serve nothing stop the keeper",
+                        "ComparisonRule",
+                        "majority.stream().anyMatch(serves)",
+                        "!majority.isEmpty()",
+                        "aMajorityThatCannotResumeDoesNotStopTheKeeper"),
+                ruling(
+                        "second-keeper",
+                        "another state is served while the keeper is down",
+                        "ComparisonRound",
+                        "answers.containsKey(voter) && !serves.test(voter)",
+                        "!answers.containsKey(voter) || !serves.test(voter)",
+                        "noMemberTakesOverWhileTheKeeperIsDown"));
+    }
+
+    private static List<Mutant> ofSchedule() {
         return List.of(
                 mutant(
                         "comparison-never-due",
                         "a quiet log is never compared",
                         "ComparisonSchedule",
-                        "(isUrgent || appliedSlot > orderedSlot)",
-                        "isUrgent",
+                        "now.leads && (hasNewCommands() || (!isGroup && now.appliedSlot > orderedSlot))",
+                        "false",
                         "aMinorityWithOtherBytesIsReportedOnAQuietLogAndKeepsRunning"),
                 mutant(
                         "comparison-without-commands",
                         "an idle log is compared again and again",
                         "ComparisonSchedule",
-                        "(isUrgent || appliedSlot > orderedSlot)",
+                        "(!isGroup && now.appliedSlot > orderedSlot)",
                         "true",
                         "withoutNewCommandsNothingIsEncoded"),
                 mutant(
@@ -48,7 +112,7 @@ final class ComparisonMutants {
                         "comparison-ignores-cost",
                         "a slow encoding runs every 30 s",
                         "ComparisonSchedule",
-                        "Math.max(regularMillis, REGULAR_COSTS * costMillis)",
+                        "Math.max(regularMillis, REGULAR_COSTS * now.costMillis)",
                         "regularMillis",
                         "aSlowEncodingLengthensThePause"),
                 mutant(

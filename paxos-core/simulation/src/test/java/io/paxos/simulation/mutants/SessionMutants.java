@@ -66,7 +66,7 @@ final class SessionMutants {
                                 "MixedReleasesTest#membersOfDifferentReleasesPassEveryCheck",
                                 "that test selects the runs with mixed releases"),
                 Mutant.of("release-zero-stops", "C2", "an undeclared upgrade stops a node")
-                        .in("HashComparison", "own.release() > 0", "true")
+                        .in("ComparisonRule", "release > 0", "true")
                         .caughtBy(
                                 "DivergenceDetectorTest#otherResultsOfReleaseZeroAreReportedOnceUntilLaterSlotsAgree",
                                 "simulated upgrades are declared"),
@@ -133,7 +133,7 @@ final class SessionMutants {
                                 "FoundingAgreementTest#aNodeWithAnotherPlanIsRefusedWithTheMembership",
                                 "simulated nodes have the same plan"),
                 Mutant.of("outvoted-goes-on", "C2", "a member continues although a majority has other hashes")
-                        .in(AGREEMENT, "voters >= majority && (subject", "voters < 0 && (subject")
+                        .in(AGREEMENT, "against.contains(other.getKey().node()) &&", "false &&")
                         .caughtBy(
                                 AGREEMENT_TEST + "aMemberThatAMajorityContradictsStopsAndNamesTheRemedy",
                                 "the supplied state machines do not differ"),
@@ -141,7 +141,7 @@ final class SessionMutants {
                                 "minority-stops-others",
                                 "C2",
                                 "a member stops because a single other member has other hashes")
-                        .in(AGREEMENT, "int majority = membership.fullVoters().size() / 2 + 1;", "int majority = 1;")
+                        .in("ComparisonRule", "voters.size() >= majorityOf(membership)", "true")
                         .caughtBy(
                                 AGREEMENT_TEST + "aDifferenceWithoutAMajorityIsOnlyReported",
                                 "the supplied state machines do not differ"));

@@ -45,7 +45,7 @@ final class StoreMutants {
                                 "diverged-store-not-marked",
                                 "C2",
                                 "a node that stopped as diverged starts on its store again")
-                        .in("Driver", "workers.markAsDiverged();", "")
+                        .in("StateStanding", "workers.markAsDiverged();", "")
                         .caughtBy(DIVERGED + "divergedStoreIsRefusedUntilItIsReplaced", SCRIPTED),
                 Mutant.of("diverged-snapshot-kept", "C2", "a node that stopped as diverged restores its own snapshot")
                         .in("DivergenceMarker", "directory.rename(name, newName);", "")

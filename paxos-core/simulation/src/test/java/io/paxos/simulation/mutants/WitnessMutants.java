@@ -145,7 +145,7 @@ final class WitnessMutants {
                                 "witness-counts-for-hashes",
                                 "M15",
                                 "a witness raises the majority that stops a diverged member")
-                        .in("HashComparison", "membership.fullVoters().size() / 2", "membership.voters().size() / 2")
+                        .in("ComparisonRule", "membership.fullVoters().size() / 2", "membership.voters().size() / 2")
                         .caughtBy(
                                 HASHES + "aWitnessDoesNotRaiseTheMajorityThatStopsAMember",
                                 "it needs a diverged member"),

@@ -25,6 +25,8 @@ public enum ProblemCode {
     STALLED,
     /** A state machine waits at a command that has failed. */
     COMMAND_FAILED,
+    /** A comparison has contradicted the state, so a node or a replica answers nothing from it. */
+    STATE_WITHHELD,
     /** A host cannot run one of its replicas. */
     REPLICA_FAILED,
     /** The state differs from that of other members. */

@@ -90,7 +90,7 @@ public final class HostRuntime<M extends StateMachine> {
         return machines.computeIfAbsent(group, key -> new GroupMachines<>(configuration, key, threads, tasks));
     }
 
-    /** Returns the running replica of the group, unless it is a witness or waits at a failed command. */
+    /** Returns the running replica of the group, unless it is a witness, or its state is failed or withheld. */
     public Optional<NodeHandle<M>> group(int number) {
         return replica(number).filter(NodeHandle::hasValidState);
     }
@@ -100,7 +100,7 @@ public final class HostRuntime<M extends StateMachine> {
         return Optional.ofNullable(core.replica(number)).filter(NodeHandle::isRunning);
     }
 
-    /** Returns the running replicas that are no witnesses, and wait at no failed command. */
+    /** Returns the running replicas that are no witnesses, and whose states are neither failed nor withheld. */
     public List<NodeHandle<M>> groups() {
         return replicas().stream().filter(NodeHandle::hasValidState).toList();
     }

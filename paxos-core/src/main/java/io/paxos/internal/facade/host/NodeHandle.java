@@ -45,7 +45,7 @@ public record NodeHandle<M extends StateMachine>(
     }
 
     boolean hasValidState() {
-        return hasState() && !isWaiting();
+        return hasState() && !isWaiting() && !status().isWithheld();
     }
 
     /** Needs {@link #hasState}. */
@@ -142,12 +142,20 @@ public record NodeHandle<M extends StateMachine>(
 
     @Override
     public @Nullable String splitObstacle() {
+        if (status().isWithheld()) {
+            return "its replica's state differs from another's; repair that first";
+        }
         return hasState() ? SplitObstacles.ofReplica(this, host) : null;
     }
 
     @Override
     public void requestSnapshot() {
         var _ = node.snapshot(); // The health reports a failure.
+    }
+
+    @Override
+    public void requestComparison() {
+        runtime().requestComparison();
     }
 
     @Override

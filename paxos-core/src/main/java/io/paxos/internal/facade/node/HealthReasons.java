@@ -92,7 +92,10 @@ public final class HealthReasons {
         if (status.reports().service() == ServiceState.CALLBACKS_BLOCKED) {
             reasons.add(CALLBACKS_BLOCKED);
         }
-        if (!driver.ready() && status.mayVote()) {
+        String reasonToWithhold = driver.comparison().reasonToWithhold();
+        if (reasonToWithhold != null) {
+            reasons.add(ProblemCode.STATE_WITHHELD.problem(reasonToWithhold));
+        } else if (!driver.ready() && status.mayVote()) {
             reasons.add(describeNotReady(status, unreachable, mode, command));
         }
         reasons.addAll(ProblemCode.DISK.problems(status.diskReasons()));
@@ -208,6 +211,7 @@ public final class HealthReasons {
             case STALLED, CALLBACKS_BLOCKED -> ProblemCode.STALLED;
             case COMMAND_FAILED -> ProblemCode.COMMAND_FAILED;
             case REMOVED -> ProblemCode.REMOVED;
+            case WITHHELD -> ProblemCode.STATE_WITHHELD;
             case RIVAL_CLUSTER -> ProblemCode.NOT_JOINED;
             case DISK_FULL -> ProblemCode.DISK;
             case WRITES_BLOCKED -> ProblemCode.CONFIGURATION;

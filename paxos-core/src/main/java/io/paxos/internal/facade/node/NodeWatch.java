@@ -99,7 +99,7 @@ public final class NodeWatch extends WatchDelivery<ReadResult<byte[]>> implement
 
     @Override
     public void onStatus(DriverStatus status) {
-        knowsLeader = !status.replica().leader().isNone();
+        knowsLeader = !status.replica().leader().isNone() && !status.isWithheld();
         if (status.replica().role() == ReplicaStatus.Role.REMOVED) {
             endInCallback(new NodeClosedException("this node was removed from the cluster", true));
             return;

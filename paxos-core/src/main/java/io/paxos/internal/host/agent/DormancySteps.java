@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replica with a duty stays running: a hold, a waiting caller, a lock, a message, a backup, a move or a split.
  * So a dormant one has no deadline. Its sessions expire in the first slot after its start. A leader closes last,
- * because a running follower would elect another one.
+ * because a running follower would elect another one. New commands are compared before the first replica closes.
  *
  * <p>The {@link WakeQueue} orders the starts, and {@link RecentStarts} tells which replicas close early.
  */
@@ -420,6 +420,10 @@ final class DormancySteps {
             }
             return null;
         }
+        if (node.status().comparison().isPending()) {
+            node.requestComparison();
+            return null;
+        }
         return new Row(
                 group.number(),
                 directory.assignment(),
@@ -438,6 +442,7 @@ final class DormancySteps {
                 || !status.log().holds().isEmpty()
                 || dormant.logs.needsRunning(status.log().account())
                 || status.divergence() != null
+                || status.isWithheld()
                 || snapshots.bytes() + snapshots.laterBytes() > SNAPSHOT_BYTES_MAX
                 || status.applied() - Math.max(snapshots.slot(), snapshots.flushedSlot()) > REPLAYED_SLOTS_MAX;
     }

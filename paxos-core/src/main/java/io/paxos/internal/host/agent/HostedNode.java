@@ -97,6 +97,9 @@ public interface HostedNode {
     /** Begins a snapshot, unless one is in progress. */
     default void requestSnapshot() {}
 
+    /** Compares the state with the other replicas soon, unless that has happened since the last command. */
+    default void requestComparison() {}
+
     /** Returns the release of the state machine. */
     default int release() {
         return 0;

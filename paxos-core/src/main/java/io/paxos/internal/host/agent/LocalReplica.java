@@ -346,6 +346,9 @@ final class LocalReplica {
         if (pending != null || beginCheckIfOrdered(placement)) {
             return;
         }
+        if (node != null && node.failure() == null) {
+            condition.setUnusable(node.status().isWithheld());
+        }
         ReplicaStep step = ReplicaStep.next(placement, self, group, directory);
         boolean givesUp = step == ReplicaStep.RUN
                 && mayCreate
@@ -356,7 +359,10 @@ final class LocalReplica {
         isRemoving = step.removes() || givesUp;
         ReplicaDirectory current = directory;
         if (current != null) {
-            if (givesUp) {
+            HostedNode running = node;
+            if (givesUp && running != null) {
+                begin(() -> work.close(current, running, ""));
+            } else if (givesUp) {
                 begin(() -> work.giveUp(current));
             } else {
                 advanceDirectory(step, current, placement, nowMillis);

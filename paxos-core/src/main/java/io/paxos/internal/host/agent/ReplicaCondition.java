@@ -36,7 +36,7 @@ final class ReplicaCondition {
         hasFailed = true;
     }
 
-    /** Records whether the replica would fail again on its files. */
+    /** Records whether the replica would fail again on its files, or withholds its state. */
     void setUnusable(boolean unusable) {
         isUnusable = unusable;
     }

@@ -64,11 +64,11 @@ public final class DiskMonitor {
      * Returns the event for the core, or null if nothing has changed since the last one.
      *
      * @param isSuspended whether this member must not vote, whatever the state of its disk
+     * @param isOtherwiseFit whether this member's clock and state let it lead
      * @param holdsSlots whether this member must open no slots, whatever the state of its disk
      */
-    public Event.@Nullable HealthChanged takeChange(
-            boolean isSuspended, boolean clockPermitsLeading, boolean holdsSlots) {
-        boolean canLead = health.isFitToLead() && clockPermitsLeading && !isSuspended;
+    public Event.@Nullable HealthChanged takeChange(boolean isSuspended, boolean isOtherwiseFit, boolean holdsSlots) {
+        boolean canLead = health.isFitToLead() && isOtherwiseFit && !isSuspended;
         boolean mayVote = health.mayVote() && !isSuspended;
         boolean keepsUp = !isBehind() && !holdsSlots;
         if (canLead == reportedCanLead && mayVote == reportedMayVote && keepsUp == reportedKeepsUp) {

@@ -39,17 +39,18 @@ import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.node.driver.member.ReleaseAgreement;
 import io.paxos.internal.node.driver.member.RivalClusters;
 import io.paxos.internal.node.driver.read.LoadTracker;
+import io.paxos.internal.node.driver.read.LogAnswer;
 import io.paxos.internal.node.driver.read.LogRead;
 import io.paxos.internal.node.driver.read.LogReads;
 import io.paxos.internal.node.driver.read.ReadScheduler;
 import io.paxos.internal.node.driver.read.RetainedLog;
 import io.paxos.internal.node.driver.state.DivergenceDetector;
-import io.paxos.internal.node.driver.state.HashComparison;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.node.driver.state.SnapshotProvider;
 import io.paxos.internal.node.driver.state.SnapshotReceiver;
 import io.paxos.internal.node.driver.state.SnapshotSaver;
 import io.paxos.internal.node.driver.state.StateComparison;
+import io.paxos.internal.node.driver.state.StateStanding;
 import io.paxos.internal.node.failure.OpenFailure;
 import io.paxos.internal.node.time.NodeTime;
 import io.paxos.internal.protocol.Event;
@@ -113,6 +114,7 @@ public final class Driver {
     private final LoadTracker load;
     private final OutcomeQueries outcomeQueries = new OutcomeQueries();
     private final DivergenceDetector divergenceDetector;
+    private final StateStanding standing;
     private final StateComparison comparison;
     private final RetainedLog log;
     private final LogReads logReads;
@@ -123,12 +125,6 @@ public final class Driver {
     private final MessageRouter messages;
     private final AppliedProgress progress;
     private final TickPort tickPort;
-
-    /**
-     * The reason to stop because this node's state has diverged, or null. The stop waits for the next iteration, so
-     * that this node's hashes are still sent. The other members need them to report the difference too.
-     */
-    private @Nullable String divergedReason;
 
     private boolean started;
     private boolean hasSkippedTimers;
@@ -211,14 +207,24 @@ public final class Driver {
                 log,
                 this::onSnapshotInstalled,
                 seed);
-        this.divergenceDetector = new DivergenceDetector(
-                self,
-                options.retryMillis(),
-                outbox::send,
-                new HashComparison(self, snapshots.divergenceRules(), ports::onDiverged, this::stopAsDiverged));
-        divergenceDetector.onRestored(restored.slot());
+        this.standing = new StateStanding(self.node(), ports, workers, snapshots.divergenceRules());
+        snapshots.provider().refuseWhile(standing::isWithheld);
         this.comparison = new StateComparison(
-                self, replica, clock, outbox, leaderMonitor, feed, ports, workers, options, snapshots.saver(), boot);
+                self,
+                replica,
+                clock,
+                outbox,
+                leaderMonitor,
+                feed,
+                ports,
+                workers,
+                options,
+                snapshots.saver(),
+                standing,
+                recovered);
+        this.divergenceDetector = new DivergenceDetector(
+                self, options.retryMillis(), outbox::send, standing.newHashComparison(self, comparison::request));
+        divergenceDetector.onRestored(restored.slot());
         var lostSlot = new LostSlotProbe(core::stepAndDrain, lowestLostSlot, clock, timing.heartbeatMillis());
         this.duties = new MemberDuties(
                 self,
@@ -257,7 +263,7 @@ public final class Driver {
                 duties,
                 boot,
                 snapshots.saver()::floor);
-        duties.service().connect(failures::isActive, load::isLoading);
+        duties.service().connect(failures::isActive, load::isLoading, standing::isWithheld);
         this.chosenDispatcher = new ChosenValueDispatcher(
                 replica,
                 clock,
@@ -303,7 +309,8 @@ public final class Driver {
                         session::dueMillis,
                         snapshots::dueMillis,
                         logReads::dueMillis,
-                        divergenceDetector::dueMillis),
+                        divergenceDetector::dueMillis,
+                        comparison::dueMillis),
                 this::urgentMillis);
         core.setOwner(new EffectRouter(
                 core,
@@ -345,6 +352,7 @@ public final class Driver {
      * @param mayBeBrief see {@code BriefIterations}. If it is true, {@link #afterInput} must follow each input
      */
     public void beginIteration(long nowMillis, boolean mayBeBrief) {
+        String divergedReason = standing.reasonToStop();
         if (divergedReason != null) {
             core.stop(divergedReason);
         }
@@ -375,7 +383,7 @@ public final class Driver {
 
     /** Ends an iteration. Returns false if it was brief, and therefore needs no new status. */
     public boolean endIteration() {
-        if (brief.mayEnd() && !duties.rivals().isAnyKnown()) {
+        if (brief.mayEnd() && !duties.rivals().isAnyKnown() && !standing.isWithheld()) {
             commandFeeder.endIteration();
             return false;
         }
@@ -399,6 +407,7 @@ public final class Driver {
             core.step(new Event.PauseDetected());
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }
+        refuseCallersIfWithheld();
         session.expire(clock.iterationMillis());
         outcomeQueries.expire(clock.iterationMillis());
         if (!core.isStopped()) {
@@ -416,15 +425,26 @@ public final class Driver {
             startJournalReads();
             pollMark();
         }
-        if (!core.isStopped() && divergedReason == null) {
+        if (!core.isStopped() && standing.reasonToStop() == null) {
             startReads();
         }
         if (!core.isStopped()) {
             divergenceDetector.onFloor(snapshots.saver().floor());
             divergenceDetector.onTime(clock.iterationMillis(), feed.applied());
             comparison.endIteration();
+            refuseCallersIfWithheld();
         }
         checkDisk();
+    }
+
+    /** Ends the calls that have arrived before this member began to withhold its state. */
+    private void refuseCallersIfWithheld() {
+        if (standing.isWithheld()) {
+            session.onWithheld();
+            outcomeQueries.expire(Long.MAX_VALUE);
+            reads.failWaiting(NodeOutcomes.WITHHELD_READ);
+            logReads.failAll(NodeOutcomes.WITHHELD_READ);
+        }
     }
 
     private void start() {
@@ -475,7 +495,7 @@ public final class Driver {
     }
 
     private boolean hasUrgentWork() {
-        return divergedReason != null
+        return standing.reasonToStop() != null
                 || failures.hasWork()
                 || !reads.isEmpty()
                 || feed.firstWaiting() != null
@@ -507,7 +527,11 @@ public final class Driver {
     /** Processes a received frame. */
     public void receive(MessageFrame frame) {
         brief.onMessage(frame.message());
+        boolean wasWithheld = standing.isWithheld();
         messages.receive(frame);
+        if (!wasWithheld) {
+            refuseCallersIfWithheld(); // The next input may hold their results.
+        }
     }
 
     /** Stops this node, because a peer knows another process with the same member id. */
@@ -588,7 +612,7 @@ public final class Driver {
 
     /** On the leader of a lone log, submits a delivery of its messages, unless one is pending. */
     public void submitDelivery(byte[] payload, int requiredRelease, LogRules rules) {
-        if (isLeading() && agreement().admitsMessages(requiredRelease)) {
+        if (isLeading() && !standing.isWithheld() && agreement().admitsMessages(requiredRelease)) {
             var _ = session.submitExchange(rules.inNewestFormat(payload));
         }
     }
@@ -710,7 +734,11 @@ public final class Driver {
 
     /** Schedules a read of the log. */
     public void readLog(LogRead read) {
-        logReads.add(read);
+        if (standing.isWithheld()) { // Its events come from the state.
+            read.completion().accept(new LogAnswer.Failed(NodeOutcomes.WITHHELD_READ));
+        } else {
+            logReads.add(read);
+        }
     }
 
     /** Submits a command through this node's session. */
@@ -719,6 +747,9 @@ public final class Driver {
         if (duties.rivals().isAnyKnown() || self.isWitness()) {
             limiter.release(submission.payload().length);
             submission.completion().complete(self.isWitness() ? NodeOutcomes.WITNESS : RivalClusters.REFUSED);
+        } else if (standing.isWithheld()) {
+            limiter.release(submission.payload().length);
+            submission.completion().complete(NodeOutcomes.WITHHELD);
         } else {
             brief.onSlotInput();
             session.submit(submission, clock.iterationMillis());
@@ -738,7 +769,9 @@ public final class Driver {
             SubmittedCommand.Completion completion) {
         long deadlineMillis = clock.iterationMillis() + timeoutMillis;
         boolean submittedHere = submitter.equals(session.id()) && submitterBoot == boot;
-        if (!submittedHere || !session.ask(sequence, deadlineMillis, completion)) {
+        if (standing.isWithheld()) {
+            completion.complete(NodeOutcomes.withheldInFlight(submitter, submitterBoot, sequence));
+        } else if (!submittedHere || !session.ask(sequence, deadlineMillis, completion)) {
             CommandOutcome unknown = NodeOutcomes.timedOut(submitter, submitterBoot, sequence);
             long lookupId = outcomeQueries.begin(deadlineMillis, completion, unknown);
             workers.lookUp(new ApplyTask.StatusLookup(lookupId, submitter, submitterBoot, sequence));
@@ -767,6 +800,8 @@ public final class Driver {
             read.reader().failed(ReadFailure.of(ReadFailure.Kind.CLOSED, NodeOutcomes.WITNESS.detail()));
         } else if (failures.isActive()) {
             read.reader().failed(FailureRecovery.READ_REFUSAL);
+        } else if (standing.isWithheld()) {
+            read.reader().failed(NodeOutcomes.WITHHELD_READ);
         } else if (timeline.tryAdmit(read)) {
             reads.add(read, clock.iterationMillis());
         }
@@ -787,13 +822,6 @@ public final class Driver {
     }
 
     // ---- callbacks ------------------------------------------------------------------------------------------
-
-    private void stopAsDiverged(String reason) {
-        if (divergedReason == null) {
-            workers.markAsDiverged();
-            divergedReason = reason;
-        }
-    }
 
     private void onSnapshotInstalled(InstallResult report) {
         chosenDispatcher.onStateReplaced();
@@ -855,7 +883,7 @@ public final class Driver {
                 snapshots.saver().floor(),
                 snapshots.status(),
                 divergenceDetector.divergence(),
-                comparison.difference(),
+                comparison.status(),
                 replica.isAsleep() ? 0 : leaderMonitor.longestGapMillis(),
                 leaderMonitor.lateHeartbeats(),
                 filter.dropped(),

@@ -84,6 +84,12 @@ public interface DriverPorts {
     /** Like {@link #onDiverged}, for a difference that may be only one of the encoding. */
     default void onStatesDiffer(StateDifference difference) {}
 
+    /** Reports that this member answers nothing from its state from now on, or has another reason for that. */
+    default void onStateWithheld(String reason) {}
+
+    /** Reports that a comparison has ended {@link #onStateWithheld}. */
+    default void onStateServedAgain() {}
+
     /** Reports that the state machine has thrown, and that this member waits without a state. */
     default void onApplyFailed(Throwable thrown) {}
 

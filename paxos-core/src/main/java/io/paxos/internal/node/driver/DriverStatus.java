@@ -4,6 +4,7 @@ package io.paxos.internal.node.driver;
 import io.paxos.internal.node.driver.member.ClusterView;
 import io.paxos.internal.node.driver.read.LoadTracker;
 import io.paxos.internal.node.driver.read.LogStatus;
+import io.paxos.internal.node.driver.state.ComparisonStatus;
 import io.paxos.internal.node.driver.state.Divergence;
 import io.paxos.internal.node.driver.state.SnapshotStatus;
 import io.paxos.internal.node.driver.state.StateDifference;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param floor the slot up to which snapshots replace the log
  * @param snapshots the snapshot status
  * @param divergence the currently reported difference from another member, or null
- * @param stateDifference the same for the comparison by the clock
+ * @param comparison the findings of the comparison by the clock
  * @param heartbeatGapMillis longest time between two heartbeats of the leader within the last ten seconds
  * @param heartbeatsLate heartbeats since startup that were more than one interval late
  * @param dropped unmodifiable counts of dropped frames, by reason
@@ -52,7 +53,7 @@ public record DriverStatus(
         long floor,
         SnapshotStatus snapshots,
         @Nullable Divergence divergence,
-        @Nullable StateDifference stateDifference,
+        ComparisonStatus comparison,
         long heartbeatGapMillis,
         long heartbeatsLate,
         Map<DropReason, Long> dropped,
@@ -61,6 +62,15 @@ public record DriverStatus(
         long divergences,
         long fencingToken,
         LogStatus log) {
+
+    public @Nullable StateDifference stateDifference() {
+        return comparison.difference();
+    }
+
+    /** Returns whether this member answers nothing from its state, because a comparison has contradicted it. */
+    public boolean isWithheld() {
+        return comparison.reasonToWithhold() != null;
+    }
 
     public boolean ready() {
         return service.isReady();

@@ -107,7 +107,9 @@ final class MessageRouter {
         } else if (message instanceof Message.ComparisonOrder order) {
             comparison.onOrder(order);
         } else if (message instanceof Message.ComparisonAnswer answer) {
-            comparison.onAnswer(from.node(), answer);
+            comparison.onAnswer(from.node(), answer, false);
+        } else if (message instanceof Message.WithheldAnswer withheld) {
+            comparison.onAnswer(from.node(), withheld.answer(), true);
         } else if (message instanceof Message.StoredSkips stored) {
             failures.skips().onMessage(from.node(), stored);
         } else if (message instanceof Message.FailedAt request) {

@@ -16,6 +16,8 @@ public enum ServiceState {
     /** The state machine waits at a failed command, or rebuilds its state after one. */
     COMMAND_FAILED,
     REMOVED,
+    /** A comparison has contradicted the state. The node votes, but answers nothing from that state. */
+    WITHHELD,
     /** The node has met another cluster with the same name. */
     RIVAL_CLUSTER,
     /** The journal has no space, so the node stores no votes and no values. */
@@ -40,7 +42,7 @@ public enum ServiceState {
     public boolean isReady() {
         return switch (this) {
             case SERVING -> true;
-            case STOPPED, STALLED, COMMAND_FAILED, REMOVED, RIVAL_CLUSTER, DISK_FULL -> false;
+            case STOPPED, STALLED, COMMAND_FAILED, REMOVED, WITHHELD, RIVAL_CLUSTER, DISK_FULL -> false;
             case FETCHING_STATE, NO_LEADER, LOADING, WRITES_BLOCKED, BEHIND, CATCHING_UP, CALLBACKS_BLOCKED -> false;
         };
     }
@@ -49,7 +51,7 @@ public enum ServiceState {
     public boolean actsAsLeader() {
         return switch (this) {
             case SERVING, CALLBACKS_BLOCKED, CATCHING_UP, BEHIND -> true;
-            case STOPPED, STALLED, COMMAND_FAILED, REMOVED, RIVAL_CLUSTER, DISK_FULL -> false;
+            case STOPPED, STALLED, COMMAND_FAILED, REMOVED, WITHHELD, RIVAL_CLUSTER, DISK_FULL -> false;
             case FETCHING_STATE, NO_LEADER, LOADING, WRITES_BLOCKED -> false;
         };
     }
@@ -60,7 +62,7 @@ public enum ServiceState {
      */
     public boolean isImpaired() {
         return switch (this) {
-            case STOPPED, STALLED, COMMAND_FAILED, RIVAL_CLUSTER, DISK_FULL, FETCHING_STATE, BEHIND -> true;
+            case STOPPED, STALLED, COMMAND_FAILED, WITHHELD, RIVAL_CLUSTER, DISK_FULL, FETCHING_STATE, BEHIND -> true;
             // A blocked node still votes, and the restart of the other member is the remedy.
             case REMOVED, NO_LEADER, LOADING, WRITES_BLOCKED, CATCHING_UP, CALLBACKS_BLOCKED, SERVING -> false;
         };

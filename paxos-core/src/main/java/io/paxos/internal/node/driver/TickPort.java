@@ -129,7 +129,7 @@ public final class TickPort {
         return view.claims().keySet();
     }
 
-    boolean isCrowded() {
+    public boolean isCrowded() {
         return view.load().isCrowded();
     }
 

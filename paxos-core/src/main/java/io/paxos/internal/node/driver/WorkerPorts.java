@@ -35,8 +35,17 @@ public interface WorkerPorts {
      */
     void markAsCopy();
 
-    /** Marks the store and the snapshots as wrong, so that no later start uses them. May also wait for the disk. */
+    /**
+     * Marks the store and the snapshots as wrong, so that no later start uses them. A later process of this release
+     * withholds its state at first. May also wait for the disk, like the next two methods.
+     */
     void markAsDiverged();
+
+    /** Marks the state as different from the keeper's. A later process keeps it, but withholds it at first. */
+    void markAsDisputed();
+
+    /** Deletes both marks, because a comparison has agreed. */
+    void clearDivergenceMarks();
 
     /**
      * Passes the cluster's id and initial membership to the applying thread. Precedes the

@@ -184,14 +184,15 @@ final class NodeAssembly {
         });
     }
 
-    /** Gives {@code isLeader}, {@code leaderChanged} and the leader's tasks one view of a failed state machine. */
+    /** Gives {@code isLeader}, {@code leaderChanged} and the leader's tasks one view of a failed or withheld state. */
     private void observeFailures(LeaderReporter leaderReporter) {
-        leaderTasks.pauseWhile(failures::isActive);
+        leaderTasks.pauseWhile(() -> failures.isActive() || publisher.status().isWithheld());
         publisher.observe(new StatusObserver() {
             @Override
             public void onStatus(DriverStatus status) {
-                if (failures.isActive() != isRecovering) {
-                    isRecovering = failures.isActive();
+                boolean lacksState = failures.isActive() || status.isWithheld();
+                if (lacksState != isRecovering) {
+                    isRecovering = lacksState;
                     leaderReporter.setFailed(isRecovering);
                 }
             }

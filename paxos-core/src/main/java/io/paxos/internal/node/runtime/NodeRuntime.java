@@ -131,6 +131,11 @@ public final class NodeRuntime {
         parts.inbox.put(driver -> driver.snapshots().keepForBackup(millis));
     }
 
+    /** See {@link io.paxos.internal.node.driver.state.StateComparison#requestIfCommandsAreNew}. */
+    public void requestComparison() {
+        parts.inbox.put(driver -> driver.comparison().requestIfCommandsAreNew());
+    }
+
     /** Returns whether this node has applied the switch to the formats of version 0.7. */
     public boolean usesNewFormats() {
         return parts.applyWorker.usesNewFormats();

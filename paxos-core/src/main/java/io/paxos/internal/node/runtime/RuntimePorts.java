@@ -170,6 +170,18 @@ final class RuntimePorts implements DriverPorts {
     }
 
     @Override
+    public void onStateWithheld(String reason) {
+        clients.setWithheld(true);
+        reporter.onStateWithheld(reason);
+    }
+
+    @Override
+    public void onStateServedAgain() {
+        clients.setWithheld(false);
+        reporter.onStateServedAgain();
+    }
+
+    @Override
     public void onApplyFailed(Throwable thrown) {
         reporter.onApplyFailed(thrown);
     }

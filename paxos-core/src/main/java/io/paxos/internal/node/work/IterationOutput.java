@@ -17,6 +17,7 @@ import io.paxos.internal.node.driver.JournalRead;
 import io.paxos.internal.node.driver.WorkerPorts;
 import io.paxos.internal.node.driver.state.SnapshotPorts;
 import io.paxos.internal.node.driver.state.StateKind;
+import io.paxos.internal.snapshot.DivergenceMarker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -96,7 +97,18 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
 
     @Override
     public void markAsDiverged() {
-        workers.snapshots().markAsDiverged();
+        DivergenceMarker.createForRelease(
+                workers.snapshots().directory(), workers.applier().log().release());
+    }
+
+    @Override
+    public void markAsDisputed() {
+        DivergenceMarker.createForDispute(workers.snapshots().directory());
+    }
+
+    @Override
+    public void clearDivergenceMarks() {
+        DivergenceMarker.clear(workers.snapshots().directory());
     }
 
     @Override

@@ -66,6 +66,9 @@ public final class NodeCore {
         if (mode.isAutomatic()) {
             driver.autoJoin().declare(plan.voters());
         }
+        if (workers.snapshots().keeper.files().isWithheld()) {
+            driver.comparison().restoreFinding();
+        }
         applier.failureMemory.use(options.failurePolicy());
         driver.failures().restore(applier.failureMemory.takeFileOfStart());
         driver.snapshotReceiver().resumeFrom(workers.partialSnapshot());
@@ -92,6 +95,14 @@ public final class NodeCore {
         driver.agreement().searchIfNeeded(applier.log().usedRelease());
         if (environment.isAlone()) {
             applier.deliverAloneUpTo(commandBytesMax);
+        }
+        boolean isGroup = environment.hasPlacementSwitched() != null;
+        driver.comparison()
+                .connect(
+                        applier.log().state()::usesNewFormats,
+                        driver.tickPort()::isCrowded,
+                        isGroup ? environment.limits()::nodes : null);
+        if (environment.isAlone() || isGroup) { // A host needs its placement in any case.
             driver.comparison().setPauseMillis(StateComparison.PAUSE_MILLIS);
         }
     }

@@ -87,10 +87,11 @@ public record NodeWorkers(
         DurableState recovered = journal.recovered();
         StateKeeper keeper;
         if (logApplier.application() instanceof DiskApplication application) {
-            StateFiles files = StateFiles.open(directory, application.tree(), retention, recovered.floor());
+            StateFiles files =
+                    StateFiles.open(directory, application.tree(), retention, recovered.floor(), logApplier.release());
             keeper = new StoreKeeper(application, logApplier, files, inbox, snapshotOwner);
         } else {
-            StateFiles files = StateFiles.open(directory, null, retention, recovered.floor());
+            StateFiles files = StateFiles.open(directory, null, retention, recovered.floor(), logApplier.release());
             keeper = new MemoryKeeper(logApplier.application(), files, retention, inbox, snapshotOwner);
         }
         keeper.files().snapshots().observeRestores(snapshotOwner::onRestoreProgress);

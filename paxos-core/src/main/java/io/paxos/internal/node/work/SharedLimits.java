@@ -28,6 +28,11 @@ public interface SharedLimits {
 
     default void leave() {}
 
+    /** Returns the number of nodes that have joined. */
+    default int nodes() {
+        return 1;
+    }
+
     /** Takes a replica's agreed release, and returns the highest one that a replica of this process has had. */
     default int shareAgreedRelease(int release) {
         return release;

@@ -16,6 +16,7 @@ import io.paxos.internal.node.event.EventLog;
 import io.paxos.internal.snapshot.DivergenceMarker;
 import io.paxos.internal.snapshot.WriteThrottle;
 import io.paxos.internal.storage.IoFailures;
+import io.paxos.internal.storage.Storage;
 import java.io.IOException;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -167,7 +168,11 @@ public final class SnapshotTasks {
 
     /** Marks the store and the snapshots as wrong. Any thread may call this. */
     void markAsDiverged() {
-        DivergenceMarker.create(keeper.files().directory());
+        DivergenceMarker.create(directory());
+    }
+
+    Storage directory() {
+        return keeper.files().directory();
     }
 
     /** Returns how the task may write this node's state, or null if it does not. */

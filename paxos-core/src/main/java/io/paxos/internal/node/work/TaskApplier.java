@@ -270,6 +270,9 @@ public final class TaskApplier {
         long millis = clockMillis.getAsLong() - beganMillis;
         return driver -> {
             driver.snapshots().onExecuted(commands, millis);
+            if (commands > 0) {
+                driver.comparison().onCommandsApplied(report.slot());
+            }
             driver.onApplied(report);
         };
     }

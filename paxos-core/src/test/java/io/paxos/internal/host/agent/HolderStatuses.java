@@ -12,6 +12,7 @@ import io.paxos.internal.node.driver.ServiceState;
 import io.paxos.internal.node.driver.member.ClusterView;
 import io.paxos.internal.node.driver.read.LogAccount;
 import io.paxos.internal.node.driver.read.LogStatus;
+import io.paxos.internal.node.driver.state.ComparisonStatus;
 import io.paxos.internal.node.driver.state.SnapshotStatus;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.model.FoundingId;
@@ -78,7 +79,7 @@ final class HolderStatuses {
                 4,
                 snapshots,
                 null,
-                null,
+                ComparisonStatus.NONE,
                 0,
                 0,
                 Map.of(),

@@ -666,7 +666,7 @@ class DriverTest {
                 runs: Receiving Addresses MemberState Admission ProgressRequest DurableProgress ChangeRequest \
                 ChangeAnswer
                 runs: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState
-                runs: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
+                runs: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer WithheldAnswer
                 runs: PrefixAge Declaration
                 """);
     }

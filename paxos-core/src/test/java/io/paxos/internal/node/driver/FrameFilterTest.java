@@ -92,7 +92,7 @@ class FrameFilterTest {
                 cluster: LeaseSurrender ForwardRefused ClientRefused Remembered
                 cluster: Receiving Addresses MemberState ProgressRequest DurableProgress ChangeRequest ChangeAnswer
                 cluster: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState
-                cluster: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
+                cluster: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer WithheldAnswer
                 cluster: PrefixAge
                 cluster: Canvass Prepare Accept Heartbeat
                 """);
@@ -130,7 +130,7 @@ class FrameFilterTest {
                 none: Receiving Addresses MemberState Admission ProgressRequest DurableProgress ChangeRequest \
                 ChangeAnswer
                 none: SnapshotOrder SnapshotPending Beat Relayed ClockReading ReaderReport ReaderGrant WitnessState
-                none: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer
+                none: StoredSkips LimitedState Settings FailedAt ComparisonOrder ComparisonAnswer WithheldAnswer
                 none: PrefixAge Declaration
                 """);
     }

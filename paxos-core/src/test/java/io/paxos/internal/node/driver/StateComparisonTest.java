@@ -25,7 +25,10 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** The comparison by the clock, with the production pause in virtual time. A state is a text and a count. */
+/**
+ * When the members compare, and what they report, with the production pause in virtual time. A state is a text and a
+ * count. These members have not switched to the new formats, so none withholds its state.
+ */
 class StateComparisonTest {
     private static final long PAUSE = StateComparison.PAUSE_MILLIS;
 
@@ -130,13 +133,14 @@ class StateComparisonTest {
 
     @Test
     void digestsAndResultsOfAQuietLogAreComparedToo() {
-        cluster.node(3).machine = command -> new byte[] {1};
+        cluster.nodes.forEach(node ->
+                node.machine = command -> new byte[] {(byte) node.self.node().number()});
         start("a", "a", "a");
         awaitComparison();
         assertSubjects(Subject.RESULTS, Subject.RESULTS, Subject.RESULTS);
 
         cluster.nodes.forEach(
-                node -> node.digest = OptionalLong.of(node.self.node().number() / 3));
+                node -> node.digest = OptionalLong.of(node.self.node().number()));
         cluster.leader().submit("second", 1_000);
         awaitComparison();
         assertSubjects(Subject.DIGEST, Subject.DIGEST, Subject.DIGEST);
@@ -201,15 +205,15 @@ class StateComparisonTest {
     }
 
     @Test
-    void underLoadAllMembersHashTheSameSlotOncePerPause() {
+    void underLoadAllMembersHashTheSameSlotThreeTimesEarlyAndThenOncePerPause() {
         TurnedNode leader = start("a", "a", "a");
-        for (long end = cluster.nowMillis + PAUSE + 2_000; cluster.nowMillis < end; cluster.run(20)) {
+        for (long end = cluster.nowMillis + 2 * PAUSE; cluster.nowMillis < end; cluster.run(20)) {
             leader.submit("more", 1_000);
         }
 
-        assertEquals("[0, 1, 1, 1, 0]", Arrays.toString(captures));
+        assertEquals("[0, 4, 4, 4, 0]", Arrays.toString(captures));
         assertEquals(
-                6,
+                4 * 6,
                 sent.stream()
                         .filter(each -> each.frame().message() instanceof ComparisonAnswer)
                         .count());
@@ -262,7 +266,7 @@ class StateComparisonTest {
                 OptionalLong.empty(),
                 false,
                 1_000);
-        leader.driver.comparison().onAnswer(cluster.followers().get(0).self.node(), slow);
+        leader.driver.comparison().onAnswer(cluster.followers().get(0).self.node(), slow, false);
         leader.submit("second", 1_000);
 
         cluster.run(79_000);

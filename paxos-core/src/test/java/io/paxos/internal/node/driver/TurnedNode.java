@@ -273,6 +273,11 @@ public final class TurnedNode implements IdealLinkPorts {
         }
     }
 
+    /** Reads the pieces of snapshots that other members have requested. */
+    void readSnapshotPieces() {
+        HeldWork.takeAll(held().snapshotReads).forEach(workers.snapshots()::serve);
+    }
+
     void forceAll() {
         while (unforcedWrites() > 0) {
             forceOne();

@@ -13,7 +13,8 @@ public final class MemorySnapshotTasks {
 
     public static SnapshotTasks on(SnapshotStore store, ReportInbox inbox, SnapshotTasks.Owner owner) {
         var directory = new MemoryStorage();
-        var files = new StateFiles(directory, new SnapshotFiles(store), new LogFiles(directory, LogRetention.DEFAULT));
+        var files = new StateFiles(
+                directory, new SnapshotFiles(store), new LogFiles(directory, LogRetention.DEFAULT), false);
         return new SnapshotTasks(
                 new MemoryKeeper(Entry::command, files, LogRetention.DEFAULT, inbox, owner), inbox, owner);
     }

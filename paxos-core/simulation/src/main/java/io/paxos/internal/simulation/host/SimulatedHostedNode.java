@@ -100,6 +100,11 @@ record SimulatedHostedNode(HostCluster hosts, SimulatedCluster cluster, Simulate
     }
 
     @Override
+    public void requestComparison() {
+        process.enqueue(driver -> driver.comparison().requestIfCommandsAreNew());
+    }
+
+    @Override
     public @Nullable String splitObstacle() {
         return null;
     }

@@ -174,7 +174,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
                 NodeSeeds.draw(node.random()));
         this.driver = core.driver();
         core.enter(parts.environment());
-        if (parts.environment().isAlone()) {
+        if (parts.environment().isAlone() || parts.environment().hasPlacementSwitched() != null) {
             driver.comparison().setPauseMillis(comparisonPauseOf(cluster));
         }
         VolumeShare.Usage usage = parts.environment().limits().volumeUsage();

@@ -52,6 +52,7 @@ enum MessageStyle {
     FAILED_AT(Message.FailedAt.class, "learning", "#8c6f9c"),
     COMPARISON_ORDER(Message.ComparisonOrder.class, "learning", "#6f7f9c"),
     COMPARISON_ANSWER(Message.ComparisonAnswer.class, "learning", "#a9b4c7"),
+    WITHHELD_ANSWER(Message.WithheldAnswer.class, "learning", "#8a96ad"),
     REMEMBERED(Message.Remembered.class, "founding", "#5f6368"),
     ADMISSION(Message.Admission.class, "membership", "#880e4f"),
     PROGRESS_REQUEST(Message.ProgressRequest.class, "membership", "#b58aa5"),

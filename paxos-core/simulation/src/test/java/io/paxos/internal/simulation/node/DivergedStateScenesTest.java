@@ -90,14 +90,19 @@ class DivergedStateScenesTest {
             }
         }
 
+        /** Leaves the finding to the hashes of the comparison slots. */
         Run(long seed, FaultClass kindOfState) {
+            this(seed, kindOfState, 0);
+        }
+
+        Run(long seed, FaultClass kindOfState, long comparisonPauseMillis) {
             List<Property> properties = Properties.all().stream()
                     .filter(each -> !EXCUSED.contains(each.getClass().getSimpleName()))
                     .toList();
             var options = SimulationOptions.DEFAULT.withNodes(3, 3).withLoad(600, 6_000);
             scene = new Scene(seed, options.withFaults(FaultPlan.only(kindOfState)), this, properties);
             scene.cluster.conditions().allowWrongResults();
-            scene.cluster.conditions().setComparisonPause(300);
+            scene.cluster.conditions().setComparisonPause(comparisonPauseMillis);
             if (kindOfState == FaultClass.STORES_ON_DISK) {
                 scene.cluster.nodes().forEach(SimulatedNode::migrateToStore);
             }
@@ -224,9 +229,9 @@ class DivergedStateScenesTest {
     }
 
     @Test
-    void mistakeThatNoResultShowsIsReportedAndStopsNoNode() {
+    void mistakeThatNoResultShowsIsWithheldUntilARestartRepairsIt() {
         for (long seed : seeds()) {
-            Run run = new Run(seed, FaultClass.SNAPSHOTS);
+            Run run = new Run(seed, FaultClass.SNAPSHOTS, 300);
             run.isMistakeHidden = true;
             run.miscalculate();
 
@@ -236,6 +241,12 @@ class DivergedStateScenesTest {
                             .mapToObj(number ->
                                     run.scene.node(number).process().status().stateDifference())
                             .allMatch(difference -> difference != null && difference.isSaved()));
+            assertTrue(run.victim.process().status().isWithheld());
+
+            run.victim.crash(false);
+            run.victim.markDamaged();
+            run.assertRepairedByAStart();
+            run.await("the service of n3", () -> run.victim.process().status().ready());
         }
     }
 

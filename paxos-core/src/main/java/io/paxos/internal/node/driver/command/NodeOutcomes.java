@@ -4,6 +4,7 @@ package io.paxos.internal.node.driver.command;
 import io.paxos.internal.base.admission.RefusalCause;
 import io.paxos.internal.base.admission.RefusalTexts;
 import io.paxos.internal.message.Message.RefusalReason;
+import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.client.CommandOutcome.Reason;
 import io.paxos.internal.node.client.CommandOutcome.Refused;
@@ -44,7 +45,20 @@ public final class NodeOutcomes {
     /** The outcome of a command that a removed node has not sent. */
     public static final Refused REMOVED = new Refused(Reason.CLOSED, NODE_REMOVED);
 
+    public static final String STATE_WITHHELD =
+            "this node's state differs from another member's, so it answers nothing: use another member";
+
+    /** Like a missing leader, these two refusals make a client try another member. */
+    public static final Refused WITHHELD = new Refused(Reason.NO_LEADER, STATE_WITHHELD);
+
+    public static final ReadFailure WITHHELD_READ = ReadFailure.of(ReadFailure.Kind.NO_LEADER, STATE_WITHHELD);
+
     private NodeOutcomes() {}
+
+    /** Returns the outcome of a command whose result this node withholds. */
+    public static CommandOutcome withheldInFlight(SessionId session, long boot, long sequence) {
+        return new CommandOutcome.Unknown(session, boot, sequence, STATE_WITHHELD, false);
+    }
 
     /** Returns the outcome of a command that was in flight at its deadline. */
     public static CommandOutcome timedOut(SessionId session, long boot, long sequence) {

@@ -362,6 +362,11 @@ public final class NodeSession {
         commands.onRemoved();
     }
 
+    /** Answers all callers, because this node withholds its results. */
+    public void onWithheld() {
+        commands.onWithheld();
+    }
+
     /** Completes all pending commands as unknown or closed. The session must not be used afterwards. */
     public void close() {
         commands.close();

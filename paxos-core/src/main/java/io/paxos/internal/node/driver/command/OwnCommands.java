@@ -299,9 +299,22 @@ final class OwnCommands {
                         new CommandOutcome.Unknown(id, boot, pending.sequence, NodeOutcomes.NODE_REMOVED, false));
             }
         }
+        refuseWaiting(NodeOutcomes.REMOVED);
+    }
+
+    /** Answers all callers. Sent commands stay queued, but their results are not kept for a later lookup. */
+    void onWithheld() {
+        for (Pending pending : sent) {
+            finish(pending, NodeOutcomes.withheldInFlight(id, boot, pending.sequence));
+            pending.reportedUnknown = false;
+        }
+        refuseWaiting(NodeOutcomes.WITHHELD);
+    }
+
+    private void refuseWaiting(CommandOutcome refusal) {
         for (Pending pending = waiting.pollFirst(); pending != null; pending = waiting.pollFirst()) {
             releaseCapacity(pending);
-            finish(pending, NodeOutcomes.REMOVED);
+            finish(pending, refusal);
         }
     }
 

@@ -291,7 +291,8 @@ public final class MemberDuties {
     /** Notifies the core if this member's ability to vote or to lead has changed. */
     public void reportHealth() {
         boolean holdsSlots = futureVoters.holdsSlots(leaderMonitor.isSelfLeading());
-        Event.HealthChanged change = disk.takeChange(!rivals.permitLeading(), time.permitsLeading(), holdsSlots);
+        boolean isFit = time.permitsLeading() && !service.withholdsState();
+        Event.HealthChanged change = disk.takeChange(!rivals.permitLeading(), isFit, holdsSlots);
         if (change != null) {
             core.stepAndDrain(change);
         }

@@ -30,6 +30,7 @@ public final class ServiceJudge {
     private final ClusterLag lag;
 
     private BooleanSupplier hasFailed = () -> false;
+    private BooleanSupplier isWithheld = () -> false;
     private BooleanSupplier isLoading = () -> true;
 
     /** The last slot that another member has trimmed while this node asked for it. */
@@ -64,7 +65,8 @@ public final class ServiceJudge {
     }
 
     /** Call this before the first iteration. */
-    public void connect(BooleanSupplier waitsAtCommand, BooleanSupplier loads) {
+    public void connect(BooleanSupplier waitsAtCommand, BooleanSupplier loads, BooleanSupplier withholdsState) {
+        isWithheld = withholdsState;
         hasFailed = waitsAtCommand;
         isLoading = loads;
     }
@@ -80,6 +82,10 @@ public final class ServiceJudge {
                 clock.coreMillis());
     }
 
+    boolean withholdsState() {
+        return isWithheld.getAsBoolean();
+    }
+
     boolean waitsAtCommand() {
         return hasFailed.getAsBoolean();
     }
@@ -93,6 +99,9 @@ public final class ServiceJudge {
         }
         if (isRemoved.getAsBoolean()) {
             return ServiceState.REMOVED;
+        }
+        if (withholdsState()) {
+            return ServiceState.WITHHELD;
         }
         if (!rivals.permitLeading()) {
             return ServiceState.RIVAL_CLUSTER;

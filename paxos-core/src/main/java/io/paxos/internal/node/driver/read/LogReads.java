@@ -114,6 +114,10 @@ public final class LogReads {
         }
     }
 
+    public void failAll(ReadFailure failure) {
+        answer(read -> new LogAnswer.Failed(failure));
+    }
+
     /** Completes the reads for which the function has an answer. */
     private void answer(Function<OpenRead, @Nullable LogAnswer> answers) {
         for (Iterator<OpenRead> reads = open.iterator(); reads.hasNext(); ) {

@@ -426,23 +426,30 @@ public final class ReadScheduler {
         expire(asking, removed, Long.MAX_VALUE);
     }
 
-    /** Fails all pending reads. This object must not be used afterwards. */
-    public void close() {
-        ReadFailure closed = ReadFailure.of(ReadFailure.Kind.CLOSED, "the node was closed");
+    /** Fails the reads that the applying thread has not got yet. */
+    public void failWaiting(ReadFailure failure) {
         List<Waiting> all = new ArrayList<>(byLease);
         all.addAll(local);
         all.addAll(arrived);
         all.addAll(asking);
         parked.values().forEach(all::addAll);
         timed.values().forEach(all::addAll);
-        dispatched.values().forEach(all::addAll);
-        all.forEach(each -> each.read.reader().failed(closed));
         byLease.clear();
         local.clear();
         arrived.clear();
         asking.clear();
         parked.clear();
         timed.clear();
+        all.forEach(each -> each.read.reader().failed(failure));
+    }
+
+    /** Fails all pending reads. This object must not be used afterwards. */
+    public void close() {
+        ReadFailure closed = ReadFailure.of(ReadFailure.Kind.CLOSED, "the node was closed");
+        failWaiting(closed);
+        dispatched
+                .values()
+                .forEach(group -> group.forEach(each -> each.read.reader().failed(closed)));
         dispatched.clear();
     }
 

@@ -83,8 +83,13 @@ final class ComparedAnswers {
         differences.keySet().retainAll(members);
     }
 
+    /** Returns the answers for this slot so far. */
+    Map<NodeId, ComparisonAnswer> at(long slot) {
+        return bySlot.getOrDefault(slot, Map.of());
+    }
+
     boolean hasAnswered(NodeId member, long slot) {
-        return bySlot.getOrDefault(slot, Map.of()).containsKey(member);
+        return at(slot).containsKey(member);
     }
 
     /** Returns whether the operator lacks the files for a difference from this member. */

@@ -17,7 +17,8 @@ public record Divergence(Subject subject, long slot, long ownHash, MemberId memb
 
     /** The one repair of a state. With the same release, the faulty members would outvote a corrected one. */
     static final String REPAIR = "To repair it, correct the code, raise its release(), and restart all nodes with that"
-            + " build, a stopped one first. Then continue with docs/one-log/operations.md#a-diverged-node";
+            + " build and equal settings, a stopped one first. Then replace the state of each node that does not"
+            + " serve: docs/one-log/operations.md#repair-the-nodes";
 
     /** The values that members compare, the most serious first. */
     public enum Subject {
@@ -57,8 +58,8 @@ public record Divergence(Subject subject, long slot, long ownHash, MemberId memb
                 ? "A command in slots " + firstSlot + " to " + slot + " had another result or other events. "
                 : "";
         return commands + "Possible causes: an upgrade of the state machine that did not raise release(),"
-                + " a new field from a client that declares no releases, a state machine that is not deterministic,"
-                + " or damaged memory";
+                + " a new field from a client that declares no releases, a state machine that is not deterministic or"
+                + " has other settings, or damaged memory";
     }
 
     private String repair() {

@@ -8,4 +8,4 @@ package io.paxos.internal.node.driver.state;
  * @param outlastsRestart whether the effect of a wrong result is still in the state after a restart
  * @param remedy what a stopped node needs besides {@link Divergence#REPAIR}: nothing, or sentences and a space
  */
-record DivergenceRules(boolean answersOldSlots, boolean outlastsRestart, String remedy) {}
+public record DivergenceRules(boolean answersOldSlots, boolean outlastsRestart, String remedy) {}

@@ -14,21 +14,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares this member's hashes of a slot with those of the other voters, and stops the node or reports a difference.
- * <pre>
- *   value      compared between              if a majority of the voters agrees on another hash
- *   log        all members                   stop
- *   digest     members of the same release   stop
- *   results    members of the same release   stop if the release is above 0, otherwise report
- * </pre>
  *
- * <p>{@link StateDigest} describes the three values. The release is the version that the application declares. At
- * release 0, different results do not stop the node, because the application may have been upgraded without declaring
- * it. The node also stays ready and answers reads. Otherwise a rolling upgrade would wait indefinitely for its first
- * node, which differs from all others. Results never decide which commands take effect.
+ * <p>{@link StateDigest} describes the three values, and the {@link ComparisonRule} their effects. The log is compared
+ * between all members. Digests and results are compared between members of the same release, which is the version that
+ * the application declares. If digests differ without a majority, a {@link StateComparison} chooses the keeper.
  *
  * <p>A report about digests or results ends when later slots agree. Later slots do not repair a log. A report about the
  * log therefore lasts until one of the two members restarts, even if this member belongs to the majority.
@@ -39,6 +33,7 @@ public final class HashComparison {
 
     private final MemberId self;
     final DivergenceRules rules;
+    private final Predicate<NodeId> serves;
     private final Consumer<Divergence> report;
     private final Consumer<String> stop;
     private final List<Finding> findings =
@@ -64,7 +59,14 @@ public final class HashComparison {
         }
     }
 
-    public HashComparison(MemberId self, DivergenceRules rules, Consumer<Divergence> report, Consumer<String> stop) {
+    /** @param serves selects the members that are not known to withhold their states */
+    HashComparison(
+            MemberId self,
+            DivergenceRules rules,
+            Predicate<NodeId> serves,
+            Consumer<Divergence> report,
+            Consumer<String> stop) {
+        this.serves = serves;
         this.self = self;
         this.rules = rules;
         this.report = report;
@@ -85,19 +87,20 @@ public final class HashComparison {
             Finding finding, Membership membership, StateDigest own, Map<MemberId, StateDigest> others) {
         Subject subject = finding.subject;
         long ownHash = hashOf(own, subject, own).getAsLong();
-        int majority = membership.fullVoters().size() / 2 + 1; // A witness has no hashes.
         Map<MemberId, Long> hashes = comparableHashes(subject, own, others);
+        Map<NodeId, Long> byNode = new TreeMap<>();
+        hashes.forEach((member, hash) -> byNode.put(member.node(), hash));
+        List<NodeId> against = ComparisonRule.majorityAgainst(ownHash, byNode, membership);
+        if (!against.isEmpty() && own.slot() > lastDivergedSlot) {
+            lastDivergedSlot = own.slot();
+            divergences++;
+        }
         Divergence difference = null;
         for (Map.Entry<MemberId, Long> other : hashes.entrySet()) {
             if (other.getValue() != ownHash) {
                 difference = new Divergence(subject, own.slot(), ownHash, other.getKey(), other.getValue());
-                int voters = Collections.frequency(hashes.values(), other.getValue());
-                if (voters >= majority && own.slot() > lastDivergedSlot) {
-                    lastDivergedSlot = own.slot();
-                    divergences++;
-                }
-                if (voters >= majority && (subject != Subject.RESULTS || own.release() > 0)) {
-                    stop.accept(difference.reasonToStop(voters, rules.remedy()));
+                if (against.contains(other.getKey().node()) && stopsFor(subject, own.release(), against)) {
+                    stop.accept(difference.reasonToStop(against.size(), rules.remedy()));
                     return false;
                 }
             } else if (subject != Subject.LOG && own.slot() >= finding.slot) {
@@ -106,11 +109,19 @@ public final class HashComparison {
         }
         if (subject != Subject.LOG) {
             int agreeing = Collections.frequency(hashes.values(), ownHash) + (membership.isVoter(self) ? 1 : 0);
-            update(finding, own.slot(), difference, agreeing >= majority, others.keySet());
+            update(finding, own.slot(), difference, agreeing >= ComparisonRule.majorityOf(membership), others.keySet());
         } else if (difference != null) {
             recordDifference(finding, difference);
         }
         return true;
+    }
+
+    private boolean stopsFor(Subject subject, int release, List<NodeId> majority) {
+        return switch (subject) {
+            case LOG -> true;
+            case DIGEST -> ComparisonRule.prevails(majority, serves);
+            case RESULTS -> ComparisonRule.judgesResults(release) && ComparisonRule.prevails(majority, serves);
+        };
     }
 
     private static Map<MemberId, Long> comparableHashes(

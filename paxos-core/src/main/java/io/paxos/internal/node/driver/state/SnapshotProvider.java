@@ -16,6 +16,7 @@ import io.paxos.internal.node.driver.read.RetainedLog;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ public final class SnapshotProvider {
     private final SnapshotServer server;
     private final int pieceBytes;
 
+    private BooleanSupplier isWithheld = () -> false;
     private SnapshotId heldSnapshot = SnapshotId.NONE;
     private @Nullable Founding founding;
     private @Nullable MemberTable memberTable;
@@ -58,12 +60,21 @@ public final class SnapshotProvider {
         this.pieceBytes = options.pieceBytes();
     }
 
+    /** Sets when this member passes its state to no other. Call it before the first iteration. */
+    public void refuseWhile(BooleanSupplier withholdsState) {
+        isWithheld = withholdsState;
+    }
+
     void setFounding(Founding adopted) {
         founding = adopted;
     }
 
     /** Answers a request, or starts a read for it. Returns false if it is dropped, so that its sender must retry. */
     public boolean onRequest(MemberId from, SnapshotRequest request) {
+        if (isWithheld.getAsBoolean() && !from.isWitness()) {
+            outbox.send(from.node(), SnapshotServer.noSnapshot(request.nonce()));
+            return true;
+        }
         if (policy.takeRequest(from.node(), request)) {
             return true;
         }
@@ -102,6 +113,10 @@ public final class SnapshotProvider {
     }
 
     public void onOrder(NodeId from, SnapshotOrder order) {
+        if (isWithheld.getAsBoolean()) {
+            outbox.send(from, SnapshotServer.noSnapshot(order.nonce()));
+            return;
+        }
         boolean canServe = founding != null && feed.applied() >= Math.max(1, Math.max(order.slot(), log.floor()));
         if (!policy.takeOrder(from, order, canServe, clock.iterationMillis())) {
             beginRead(from, new SnapshotRequest(order.nonce(), SnapshotId.NONE, 0, pieceBytes));

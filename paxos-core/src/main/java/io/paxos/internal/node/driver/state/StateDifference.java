@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A difference that a {@link StateComparison} has found. Unlike a {@link Divergence}, it never stops a node.
+ * A difference that a {@link StateComparison} has found. The {@link ComparisonRule} decides on its effect.
  *
  * @param slot the slot of the comparison; the difference arose at or before it
  * @param member the other member
@@ -35,6 +35,14 @@ public record StateDifference(Subject subject, long slot, NodeId member, boolean
             this.text = text;
         }
 
+        OptionalLong hashOf(ComparisonAnswer answer) {
+            return hash.apply(answer);
+        }
+
+        boolean differs(ComparisonAnswer own, ComparisonAnswer other) {
+            return isInBoth(own, other) && !hash.apply(own).equals(hash.apply(other));
+        }
+
         boolean isInBoth(ComparisonAnswer own, ComparisonAnswer other) {
             return hash.apply(own).isPresent() && hash.apply(other).isPresent();
         }
@@ -42,7 +50,7 @@ public record StateDifference(Subject subject, long slot, NodeId member, boolean
         /** Returns the first subject in which two answers of one slot and one release differ, or null. */
         static @Nullable Subject firstDifferenceOf(ComparisonAnswer own, ComparisonAnswer other) {
             for (Subject subject : values()) {
-                if (subject.isInBoth(own, other) && !subject.hash.apply(own).equals(subject.hash.apply(other))) {
+                if (subject.differs(own, other)) {
                     return subject;
                 }
             }

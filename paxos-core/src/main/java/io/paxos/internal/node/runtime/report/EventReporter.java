@@ -233,6 +233,14 @@ public final class EventReporter {
         LOG.warn("{}: {}", node, difference);
     }
 
+    public void onStateWithheld(String reason) {
+        LOG.error("{}: serves no caller: {}", node, reason);
+    }
+
+    public void onStateServedAgain() {
+        LOG.info("{}: serves again, because a comparison has confirmed its state", node);
+    }
+
     public void onNotice(Notice notice) {
         transfers.onNotice(notice, nowMillis);
         if (notice instanceof Notice.LeaderChanged changed) {

@@ -60,6 +60,9 @@ public final class ClientSessions {
     private volatile boolean removed;
     private volatile boolean ended;
 
+    /** Written under the attach lock. */
+    private volatile boolean isWithheld;
+
     /** Guarded by the core lock. */
     private NodeAddress advertisedAddress = NodeAddress.UNKNOWN;
 
@@ -84,6 +87,10 @@ public final class ClientSessions {
         AttachedReceiver attachment = new AttachedReceiver(session, receiver);
         attachLock.lock();
         try {
+            if (isWithheld) {
+                attachment.ended(NodeOutcomes.STATE_WITHHELD);
+                return;
+            }
             AttachedReceiver previous = attached.put(session, attachment);
             applyWorker.put(new ApplyTask.Attach(session, boot, attachment));
             if (previous != null) {
@@ -116,7 +123,7 @@ public final class ClientSessions {
 
     /** Queues commands for the core. If the node is overloaded or stopping, queues none and returns false. */
     public boolean submit(List<Command> commands) {
-        if (stop.isRequested() || inbox.limits().refusesCommands()) {
+        if (stop.isRequested() || isWithheld || inbox.limits().refusesCommands()) {
             return false;
         }
         long bytes = 0;
@@ -221,6 +228,7 @@ public final class ClientSessions {
 
     /** Notifies the leader watchers when this node's removal or an address changes, because both affect redirects. */
     public void onStatus(DriverStatus status) {
+        setWithheld(status.isWithheld());
         MembersView members = status.cluster().members();
         Map<NodeId, NodeAddress> newAddresses = members == null ? Map.of() : members.addresses();
         boolean nowRemoved = status.replica().role() == ReplicaStatus.Role.REMOVED;
@@ -228,6 +236,25 @@ public final class ClientSessions {
             addresses = newAddresses;
             removed = nowRemoved;
             leaderWatchers.report(leader());
+        }
+    }
+
+    /** While this node withholds its state, it ends each attachment. The clients then get their results elsewhere. */
+    public void setWithheld(boolean withholds) {
+        if (withholds == isWithheld) {
+            return;
+        }
+        attachLock.lock();
+        try {
+            isWithheld = withholds;
+            for (AttachedReceiver each : List.copyOf(attached.values())) {
+                if (attached.remove(each.session, each)) {
+                    each.ended(NodeOutcomes.STATE_WITHHELD);
+                    applyWorker.put(new ApplyTask.Detach(each.session, each));
+                }
+            }
+        } finally {
+            attachLock.unlock();
         }
     }
 

@@ -33,6 +33,7 @@ class DivergenceDetectorTest {
     private final List<String> sent = new ArrayList<>();
     private final List<Divergence> reports = new ArrayList<>();
     private final List<String> stops = new ArrayList<>();
+    private final List<NodeId> withholding = new ArrayList<>();
     private DivergenceDetector divergenceDetector;
     private long nowMillis;
 
@@ -42,7 +43,10 @@ class DivergenceDetectorTest {
 
     private void start(DivergenceRules rules) {
         divergenceDetector = new DivergenceDetector(
-                A, REPEAT_MILLIS, this::send, new HashComparison(A, rules, reports::add, stops::add));
+                A,
+                REPEAT_MILLIS,
+                this::send,
+                new HashComparison(A, rules, node -> !withholding.contains(node), reports::add, stops::add));
         divergenceDetector.setMembers(
                 MemberTable.founded(new Membership(1, List.of(A, B, C), List.of(), new QuorumSystem.Majority(), 64)));
     }
@@ -171,6 +175,17 @@ class DivergenceDetectorTest {
         assertStopped("digest a at slot 256 here, b on 2 members");
         assertStopped("correct the code, raise its release()");
         assertStopped("docs/one-log/operations.md");
+    }
+
+    @Test
+    void aMajorityThatServesNothingDoesNotStopTheLastServingMember() {
+        withholding.addAll(List.of(B.node(), C.node()));
+        compare(digest(256, 0, 0xa), digest(256, 0, 0xb));
+        assertEquals(List.of(), stops);
+
+        withholding.remove(B.node());
+        compare(digest(512, 0, 0xa), digest(512, 0, 0xb));
+        assertStopped("digest a at slot 512");
     }
 
     @Test

@@ -51,6 +51,7 @@ class FramePriorityTest {
                         Message.FailedAt.class,
                         Message.ComparisonOrder.class,
                         Message.ComparisonAnswer.class,
+                        Message.WithheldAnswer.class,
                         Message.LimitedState.class,
                         Message.Settings.class,
                         Message.Declaration.class,

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.state;
+
+import io.paxos.internal.model.Membership;
+import io.paxos.model.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Defines when a majority contradicts a member. {@link HashComparison} and {@link StateComparison} share this rule.
+ * <pre>
+ *   finding                                           this member
+ *   a majority has another log or digest              stops
+ *   a majority has other results                      stops if the release is above 0, otherwise reports
+ *   a majority has other bytes, in any order          withholds its state
+ *   digests differ, and no majority exists            withholds its state, unless it equals that of the keeper
+ *   anything else differs                             reports
+ * </pre>
+ *
+ * <p>A member that <em>withholds</em> its state votes and applies the log, but answers nothing from that state. Bytes
+ * stop no member, because equal states can have different bytes. The <em>keeper</em> is the serving voter with the
+ * lowest id. So each member yields only to one that serves, and no comparison removes the last serving member.
+ */
+final class ComparisonRule {
+
+    private ComparisonRule() {}
+
+    /** Returns how many voters are a majority. A witness has no hashes. */
+    static int majorityOf(Membership membership) {
+        return membership.fullVoters().size() / 2 + 1;
+    }
+
+    /**
+     * Returns the voters that agree on another hash, if they are a majority. Otherwise the list is empty.
+     *
+     * @param hashes the comparable hashes of full voters
+     */
+    static List<NodeId> majorityAgainst(long ownHash, Map<NodeId, Long> hashes, Membership membership) {
+        for (long hash : hashes.values()) {
+            if (hash != ownHash) {
+                List<NodeId> voters = hashes.keySet().stream()
+                        .filter(voter -> hashes.get(voter) == hash)
+                        .toList();
+                if (voters.size() >= majorityOf(membership)) {
+                    return voters;
+                }
+            }
+        }
+        return List.of();
+    }
+
+    /** Whether this majority takes a member's service over. If all of them withhold their states, they resume first. */
+    static boolean prevails(List<NodeId> majority, Predicate<NodeId> serves) {
+        return majority.stream().anyMatch(serves);
+    }
+
+    /**
+     * Whether other results count against a member. At release 0, the application may have been upgraded without
+     * declaring it. A rolling upgrade would then wait indefinitely for its first node, which differs from all others.
+     */
+    static boolean judgesResults(int release) {
+        return release > 0;
+    }
+}
