@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.NodeBuilder;
 import io.paxos.NodeStartException;
+import io.paxos.NodeStatus;
 import io.paxos.PaxosException;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
@@ -149,6 +150,19 @@ class NewClusterTest {
         awaitReason(empty.get(0), "n4 holds the data of an earlier cluster, so this node creates none");
         assertCreatesNothing(empty.get(0));
         assertTrue(learner.health().isLive());
+    }
+
+    @Test
+    void aFounderWaitsForAListedLearnerThatConnectsLate() {
+        nodes.ports.put(4, Ports.free());
+        UnaryOperator<NodeBuilder> settings =
+                node -> node.voters("n1").learners("n4").autoJoin(false).formatIfEmpty(true);
+        PaxosNode founder = start(
+                1, false, node -> settings.apply(node).electionTimeout(Duration.ofSeconds(3), Duration.ofSeconds(4)));
+
+        assertThrows(PaxosException.class, () -> founder.awaitReady(Duration.ofSeconds(1)));
+        assertEquals(NodeStatus.Role.FOUNDING, founder.status().role());
+        start(4, false, settings).awaitReady(TIMEOUT);
     }
 
     @Test

@@ -132,6 +132,7 @@ public final class LogRun<S, I, O> {
 
     private void begin() {
         restoreFaults.begin();
+        Optional.ofNullable(scene).ifPresent(last -> last.prepare(cluster));
         cluster.begin();
         clients.start();
         reads.start();

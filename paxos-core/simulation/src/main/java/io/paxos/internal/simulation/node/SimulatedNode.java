@@ -32,6 +32,7 @@ import io.paxos.transport.Introduction;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -438,6 +439,24 @@ public final class SimulatedNode {
         disk.wipe();
         incarnation = drawIncarnation();
         format(joining || !(byMistake || isFoundingLearner() || joinsAutomatically()));
+    }
+
+    /** Cuts the power, and sets the disk aside. The result cuts the power again, and mounts that disk. */
+    public Runnable setDiskAside() {
+        crash(true);
+        disk.powerLoss();
+        SortedMap<String, byte[]> files = disk.copy();
+        Incarnation original = incarnation;
+        long knownChosen = knownChosenDurably;
+        return () -> {
+            crash(true);
+            recordDiskFault(TraceEvent.Harm.ROLLED_BACK, "the original disk returns");
+            disk.rollBack(files);
+            incarnation = original;
+            knownChosenDurably = knownChosen;
+            damaged = false;
+            formattedByMistake = false;
+        };
     }
 
     /** Replaces the machine by one with an empty directory, and starts it. */

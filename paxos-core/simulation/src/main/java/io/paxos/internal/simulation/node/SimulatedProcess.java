@@ -182,6 +182,10 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         this.volume = threads == null ? new VolumeShare(0, OptionalLong::empty, usage) : threads.newVolumeShare(usage);
         driver.log().useVolume(volume);
         driver.advertise(new NodeAddress(transport.address(), ""));
+        SimulatedHandshakes handshakes = cluster.network().handshakes();
+        if (handshakes != null) {
+            handshakes.onStart(this, recovered, driver);
+        }
     }
 
     /** Half of the runs with snapshots compare their states. The pause is shorter than in production, as runs are. */

@@ -5,6 +5,7 @@ import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.simulation.fault.PieceCorruption;
 import io.paxos.internal.simulation.host.HostNetwork;
+import io.paxos.internal.simulation.node.SimulatedHandshakes;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.trace.TraceEvent;
 import io.paxos.internal.simulation.trace.TraceEvent.Loss;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +57,7 @@ public final class SimulatedNetwork {
         private final String address;
         private final MessageFrame frame;
         private final int bytes;
+        private final BooleanSupplier isWelcome;
 
         TracedFrame(long id, SimulatedTransport from, SimulatedNode to, MessageFrame frame, int bytes) {
             this.id = id;
@@ -63,6 +66,8 @@ public final class SimulatedNetwork {
             this.address = addresses.addressOf(to.id());
             this.frame = frame;
             this.bytes = bytes;
+            this.isWelcome =
+                    handshakes == null ? () -> true : handshakes.onSending(from.self, to.id(), frame.message());
         }
 
         @Override
@@ -81,7 +86,8 @@ public final class SimulatedNetwork {
                 return hosts.deliver(to.id(), frame, bytes);
             }
 
-            boolean refused = to.isUp() && !connections.isAccepted(from, to.id(), address);
+            boolean refused =
+                    to.isUp() && !(connections.isAccepted(from, to.id(), address) && isWelcome.getAsBoolean());
             return refused ? Loss.CUT : to.receive(frame, bytes);
         }
 
@@ -110,6 +116,7 @@ public final class SimulatedNetwork {
     private long lastFrameId;
     private @Nullable RegionMap regions;
     private @Nullable HostNetwork hosts;
+    private @Nullable SimulatedHandshakes handshakes;
 
     /** The network whose links carry the packets. All groups share those of their hosts. */
     private SimulatedNetwork links = this;
@@ -213,6 +220,15 @@ public final class SimulatedNetwork {
 
     public void unmute() {
         isMuted = false;
+    }
+
+    /** Lets all processes that start from now on check the ages of their directories. */
+    public void use(SimulatedHandshakes ofProcesses) {
+        handshakes = ofProcesses;
+    }
+
+    public @Nullable SimulatedHandshakes handshakes() {
+        return handshakes;
     }
 
     public AddressBook addresses() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.internal.transport.DirectoryAge;
 import io.paxos.message.MalformedFrameException;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Incarnation;
@@ -49,6 +50,18 @@ class ControlCodecTest {
         assertEquals(
                 "f1505843" + "0001" + "0005" + "00000010" + "2cb8102f",
                 HexFormat.of().formatHex(ControlCodec.encode(new ControlFrame.Probe())));
+    }
+
+    @Test
+    void aProbeAndAWelcomeAppendAnAge() {
+        var age = new DirectoryAge(3, 0x21, 2);
+        String fields = "0000000000000003" + "0000000000000021" + "0000000000000002";
+        for (ControlFrame frame : List.of(new ControlFrame.Probe(age), new ControlFrame.Welcome(GREETING, age))) {
+            byte[] bytes = ControlCodec.encode(frame);
+
+            assertEquals(fields, HexFormat.of().formatHex(bytes, bytes.length - 28, bytes.length - 4));
+            assertEquals(frame, ControlCodec.decode(ByteBuffer.wrap(bytes)));
+        }
     }
 
     @Test

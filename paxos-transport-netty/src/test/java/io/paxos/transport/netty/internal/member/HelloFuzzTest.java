@@ -17,6 +17,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.paxos.FuzzSeeds;
+import io.paxos.internal.transport.DirectoryAge;
 import io.paxos.message.MalformedFrameException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,6 +40,8 @@ class HelloFuzzTest {
         List<byte[]> seeds = new ArrayList<>(FuzzSeeds.of("hello"));
         seeds.add(hello(greeting(2, 3)));
         seeds.add(ControlCodec.encode(new ControlFrame.Welcome(greeting(2, 3))));
+        seeds.add(ControlCodec.encode(new ControlFrame.Welcome(greeting(2, 3), new DirectoryAge(1, 2, 3))));
+        seeds.add(ControlCodec.encode(new ControlFrame.Probe(new DirectoryAge(1, 2, 3))));
         seeds.add(ControlCodec.encode(new ControlFrame.Receipt()));
         for (ControlFrame.Reason reason : ControlFrame.Reason.values()) {
             seeds.add(ControlCodec.encode(new ControlFrame.Refusal(reason, "because")));
