@@ -111,9 +111,9 @@ final class ComparisonMutants {
                 mutant(
                         "comparison-ignores-cost",
                         "a slow encoding runs every 30 s",
-                        "ComparisonSchedule",
-                        "Math.max(regularMillis, REGULAR_COSTS * now.costMillis)",
-                        "regularMillis",
+                        "StateComparison",
+                        "answers.costMillis() *",
+                        "0 *",
                         "aSlowEncodingLengthensThePause"),
                 mutant(
                         "comparison-across-releases",

@@ -52,6 +52,12 @@ class StateComparisonTest {
 
     /** Starts the nodes with these texts, and applies one command. */
     private TurnedNode start(String... texts) {
+        TurnedNode leader = startWithoutCommand(texts);
+        leader.submit("first", 1_000);
+        return leader;
+    }
+
+    private TurnedNode startWithoutCommand(String... texts) {
         for (int i = 0; i < texts.length; i++) {
             prepare(cluster.node(i + 1), texts[i]);
         }
@@ -62,9 +68,7 @@ class StateComparisonTest {
             }
             return lost.test(each);
         };
-        TurnedNode leader = cluster.settle();
-        leader.submit("first", 1_000);
-        return leader;
+        return cluster.settle();
     }
 
     private void awaitComparison() {
@@ -185,7 +189,7 @@ class StateComparisonTest {
 
     @Test
     void aRestartBeforeTheFirstComparisonNeedsNoRegularPause() {
-        start("a", "a", "a");
+        startWithoutCommand("a", "a", "a");
         prepare(cluster.restart(3, 2), "b");
         cluster.run(4_000);
         assertSubjects(Subject.BYTES, Subject.BYTES, Subject.BYTES);
@@ -225,6 +229,7 @@ class StateComparisonTest {
         TurnedNode leader = start("a", "a", "a");
         TurnedNode slow = cluster.followers().get(0);
         cluster.run(PAUSE - 2_000);
+        sent.clear();
         lost = each -> each.to().equals(slow.self.node())
                 && !(each.frame().message() instanceof ComparisonOrder
                         || each.frame().message() instanceof Message.Heartbeat);
@@ -282,7 +287,6 @@ class StateComparisonTest {
         TurnedNode writing = cluster.followers().get(1);
         hashing.snapshotsStuck = true;
         writing.snapshotsStuck = true;
-        cluster.run(1_000);
         writing.driver.snapshots().takeNow();
         awaitComparison();
         hashing.driver.snapshots().takeNow();

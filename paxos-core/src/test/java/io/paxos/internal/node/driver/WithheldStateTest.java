@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
@@ -92,6 +93,7 @@ class WithheldStateTest {
         assertTrue(cluster.node(3).stops.get(0).contains("digest 2 at slot"));
         assertEquals(List.of("stopped-as-diverged", "withheld-release-1"), markersOf(3));
         assertEquals(List.of(), markersOf(1));
+        assertNull(cluster.node(1).driver.status().stateDifference(), "the majority has nothing to report");
     }
 
     @Test
@@ -272,7 +274,8 @@ class WithheldStateTest {
 
         cluster.down.add(2);
         restartMarked(3, "3");
-        cluster.run(PAUSE);
+        cluster.run(3 * PAUSE);
+        assertTrue(cluster.node(1).driver.isLeading() || cluster.node(3).driver.isLeading());
         assertEquals(ServiceState.WITHHELD, cluster.node(1).driver.serviceState());
         assertEquals(ServiceState.WITHHELD, cluster.node(3).driver.serviceState());
     }

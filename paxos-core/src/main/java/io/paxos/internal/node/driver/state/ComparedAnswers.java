@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,11 @@ final class ComparedAnswers {
     void forget(NodeId member) {
         bySlot.values().forEach(answers -> answers.remove(member));
         differences.keySet().removeIf(other -> member.equals(self) || member.equals(other));
+    }
+
+    /** Ends the differences in these subjects. */
+    void endDifferences(Predicate<Subject> isSettled) {
+        differences.values().removeIf(difference -> isSettled.test(difference.subject()));
     }
 
     /** Ends the differences from all other nodes. */

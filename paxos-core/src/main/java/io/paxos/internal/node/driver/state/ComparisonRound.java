@@ -74,7 +74,7 @@ final class ComparisonRound {
                 return subject == Subject.BYTES ? new Ruling.Outvoted(majority) : stopFor(subject, majority);
             }
         }
-        if (comparable.values().stream().filter(this::agrees).count() >= ComparisonRule.majorityOf(membership)) {
+        if (isConfirmed()) {
             return new Ruling.Serve();
         }
         if (awaitsAnswers && !voters.stream().filter(isRunning).allMatch(answers::containsKey)) {
@@ -89,6 +89,16 @@ final class ComparisonRound {
             return new Ruling.Serve();
         }
         return Subject.DIGEST.differs(own, kept) ? new Ruling.Yield(keeper) : new Ruling.Undecided();
+    }
+
+    /** Whether a majority agrees with this member. */
+    private boolean isConfirmed() {
+        return comparable.values().stream().filter(this::agrees).count() >= ComparisonRule.majorityOf(membership);
+    }
+
+    /** Whether a difference in this subject needs no report here, because it stops the other member. */
+    boolean settles(Subject subject) {
+        return (subject == Subject.DIGEST || subject == Subject.RESULTS) && isJudged(subject) && isConfirmed();
     }
 
     private boolean isJudged(Subject subject) {

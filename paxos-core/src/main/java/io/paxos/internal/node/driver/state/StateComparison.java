@@ -100,6 +100,7 @@ public final class StateComparison {
 
     private boolean needsCheck;
     private boolean ledAtCheck;
+    private boolean hadPartnersAtCheck;
 
     public StateComparison(
             MemberId self,
@@ -175,6 +176,7 @@ public final class StateComparison {
     public void requestIfCommandsAreNew() {
         if (schedule != null && schedule.hasNewCommands()) {
             request();
+            checkMillis = Long.MIN_VALUE; // A short heap may wait for this close.
         }
     }
 
@@ -226,6 +228,7 @@ public final class StateComparison {
         needsCheck = false;
         ledAtCheck = leaderMonitor.isSelfLeading();
         List<NodeId> partners = partners();
+        hadPartnersAtCheck = !partners.isEmpty();
         answers.retainMembers(partners);
         List<NodeId> running = partners.stream().filter(ports::isReachable).toList();
         completeIfAnswered(due, running);
@@ -282,10 +285,11 @@ public final class StateComparison {
         if (newest == null || history == null || !answers.hasAnswered(self.node(), newest.slot())) {
             return;
         }
-        Ruling ruling = new ComparisonRound(self.node(), history.current(), answers.at(newest.slot()), standing::serves)
-                .judge(
-                        node -> node.equals(self.node()) || ports.isReachable(node),
-                        clock.iterationMillis() < answersEndMillis);
+        var round = new ComparisonRound(self.node(), history.current(), answers.at(newest.slot()), standing::serves);
+        answers.endDifferences(round::settles);
+        Ruling ruling = round.judge(
+                node -> node.equals(self.node()) || ports.isReachable(node),
+                clock.iterationMillis() < answersEndMillis);
         boolean withholds = ruling instanceof Ruling.Outvoted || ruling instanceof Ruling.Yield;
         if (!withholds || usesNewFormats.getAsBoolean()) {
             boolean wasWithheld = standing.isWithheld();
@@ -385,6 +389,7 @@ public final class StateComparison {
 
     public ComparisonStatus status() {
         boolean isPending = schedule != null
+                && hadPartnersAtCheck
                 && (schedule.hasNewCommands()
                         || isHashing
                         || (schedule.lacksAnswer() && clock.iterationMillis() < answersEndMillis));
