@@ -12,6 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.GoldenFile;
+import io.paxos.internal.facade.backup.DirectoryBackups;
+import io.paxos.internal.snapshot.FormatSection;
+import io.paxos.internal.snapshot.SnapshotCopy;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.internal.storage.FileStorage;
 import io.paxos.model.ClusterId;
@@ -22,11 +25,16 @@ import io.paxos.testing.TestCluster;
 import io.paxos.testing.TestHostCluster;
 import io.paxos.testing.TestHostClusterBuilder;
 import io.paxos.transport.InProcessNetwork;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -161,7 +169,7 @@ class PlainLogBackupTest {
                 case "directory" -> source = old.directory(1);
                 case "directory of 0.6" -> {
                     source = old.directory(1);
-                    Files.delete(source.resolve("plain-log"));
+                    removeTracesOfThisRelease(source);
                 }
                 case "restored directory" -> {
                     restore(old.directory(1), "between");
@@ -175,6 +183,37 @@ class PlainLogBackupTest {
             assertTrue(retained.size() >= 25, retained::toString);
             // The last trim may not be on disk yet, so a running node's backup can begin earlier.
             assertEquals(retained, restored.subList(Math.max(0, restored.size() - retained.size()), restored.size()));
+        }
+    }
+
+    /** Deletes the marker, and the section of the switch, with which the tables of these snapshots begin. */
+    private static void removeTracesOfThisRelease(Path directory) throws IOException {
+        Files.delete(directory.resolve("plain-log"));
+        var files = new FileStorage(directory);
+        for (long slot : SnapshotSource.slotsIn(files)) {
+            var bytes = new ByteArrayOutputStream();
+            try (SnapshotSource snapshot = SnapshotSource.open(files, SnapshotSource.fileOf(slot))) {
+                ByteBuffer tables = ByteBuffer.wrap(snapshot.reader(read -> {}).sessions());
+                assertTrue(FormatSection.read(tables));
+                var copy = new SnapshotCopy(snapshot.meta(), bytes, "copy");
+                copy.appendTables(Arrays.copyOfRange(tables.array(), tables.position(), tables.limit()));
+                copy.finish();
+            }
+            Files.write(directory.resolve(SnapshotSource.fileOf(slot)), bytes.toByteArray());
+        }
+    }
+
+    @Test
+    void aStateMachineWithAnEmptyStateIsNoPlainLog() throws Exception {
+        try (var old = TestCluster.builder(LogReaders.Forgetful::new)
+                .voters(1)
+                .configure(builder -> builder.logRetainedBytes(ALL_BYTES))
+                .start()) {
+            writeWithSnapshots(old, 1, 30);
+
+            BackupInfo written = Backup.copy(old.directory(1), home.resolve("state.backup"));
+
+            assertTrue(written.bytes() < 10_000, written::toString);
         }
     }
 
@@ -236,6 +275,48 @@ class PlainLogBackupTest {
 
         assertTrue(restored.size() >= 20, restored::toString);
         assertEquals(numbers(Integer.parseInt(restored.getFirst()), Integer.parseInt(restored.getLast())), restored);
+    }
+
+    /** The journal needs several writes for them. */
+    @Test
+    void largeEntriesStayWhole() throws Exception {
+        Path file = home.resolve("log.backup");
+        try (var old = oldCluster(1, ALL_BYTES)) {
+            for (String number : numbers(1, 30)) {
+                old.node(1).submitAndWait(RecordingMachine.bytes(" ".repeat(500_000) + number), TIMEOUT);
+            }
+            old.node(1).backup(file);
+        }
+
+        assertEquals(numbers(1, 30), readableAfterRestoreOf(file));
+    }
+
+    @Test
+    void aResetOfTheCommitTimeAlsoLowersThatOfTheEntries() throws Exception {
+        Path file = home.resolve("log.backup");
+        try (var old = TestCluster.builder(() -> StateMachine.NONE)
+                .voters(1)
+                .configure(builder -> builder.logRetainedBytes(ALL_BYTES).commitTime(true))
+                .start()) {
+            writeWithSnapshots(old, 1, 20);
+            old.node(1).backup(file);
+        }
+        Instant yesterday = Instant.now().minus(Duration.ofDays(1)).truncatedTo(ChronoUnit.SECONDS);
+
+        DirectoryBackups.restoreAt(
+                yesterday.toEpochMilli() * 1_000,
+                file,
+                home.resolve("new-1"),
+                new ClusterId("new"),
+                new NodeId(1),
+                LISTENER,
+                writer -> writer.resetCommitTime(0));
+
+        try (PaxosNode node = start("new", 1)) {
+            assertEquals(numbers(1, 20), readable(node));
+            Instant last = entriesOf(node).getLast().commitTime();
+            assertEquals(0, Duration.between(yesterday, last).toSeconds(), last::toString);
+        }
     }
 
     /** The sample's second command is in its log twice. */

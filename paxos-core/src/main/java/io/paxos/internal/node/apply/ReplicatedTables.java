@@ -11,6 +11,7 @@ import io.paxos.internal.node.failure.MissedSkipException;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.session.SessionTable;
 import io.paxos.internal.snapshot.CommitTimeSection;
+import io.paxos.internal.snapshot.FormatSection;
 import io.paxos.model.NodeId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.backup;
 
+import io.paxos.internal.base.GroupSections;
+import io.paxos.internal.base.admission.ReleaseCodec;
 import io.paxos.internal.journal.PlainLogMarker;
 import io.paxos.internal.journal.SurvivingLog;
 import io.paxos.internal.model.Proposal;
+import io.paxos.internal.snapshot.CommitTimeSection;
+import io.paxos.internal.snapshot.FormatSection;
 import io.paxos.internal.snapshot.SnapshotException;
+import io.paxos.internal.snapshot.SnapshotReader;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.internal.storage.Storage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,18 +27,24 @@ final class PlainLog {
 
     private PlainLog() {}
 
-    /** Releases before 0.7 wrote no marker. Their plain logs show by a retention, and by snapshots without a state. */
     static boolean isIn(Storage directory) throws IOException {
-        if (PlainLogMarker.isIn(directory)) {
-            return true;
-        }
+        return PlainLogMarker.isIn(directory) || isOfEarlierRelease(directory);
+    }
+
+    /**
+     * Releases before 0.7 wrote no marker. Their plain logs have a retention, and only snapshots without a state. One of
+     * those is at the floor, unless nothing is trimmed.
+     */
+    private static boolean isOfEarlierRelease(Storage directory) throws IOException {
         if (directory.status(INDEX_FILE) == null) {
             return false;
         }
         boolean hasEmptyState = false;
-        for (long slot : SnapshotSource.slotsIn(directory)) {
+        List<Long> slots = SnapshotSource.slotsIn(directory);
+        for (long slot : slots) {
             try (SnapshotSource snapshot = SnapshotSource.open(directory, SnapshotSource.fileOf(slot))) {
-                if (snapshot.reader(bytes -> {}).state().read() >= 0) {
+                SnapshotReader reader = snapshot.reader(bytes -> {});
+                if (reader.state().read() >= 0 || usesNewFormats(reader.sessions())) {
                     return false;
                 }
                 hasEmptyState |= snapshot.meta().stateSlot() > 0;
@@ -40,7 +52,18 @@ final class PlainLog {
                 // The copy reports the damage.
             }
         }
-        return hasEmptyState;
+        if (!hasEmptyState) {
+            return false;
+        }
+        long floor = new SurvivingLog(directory, bytes -> {}).floor();
+        return floor == 0 || slots.contains(floor);
+    }
+
+    private static boolean usesNewFormats(byte[] tables) throws IOException {
+        ByteBuffer sections = GroupSections.skip(tables);
+        var unusedTime = CommitTimeSection.read(sections);
+        var unusedRelease = ReleaseCodec.readSection(sections);
+        return FormatSection.read(sections);
     }
 
     /**

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.internal.node.apply;
+package io.paxos.internal.snapshot;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
@@ -8,15 +8,18 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The switch to the formats of version 0.7, as a section of the tables. Tables from before the switch have none. */
-final class FormatSection {
+/**
+ * The switch to the formats of version 0.7, as a section of the tables. Tables from before the switch have none.
+ * Internal: applications must not depend on this class.
+ */
+public final class FormatSection {
     /** Precedes the section. Version 0.6.0 refuses it as an unknown session table. */
     private static final int MARKER = -21;
 
     private FormatSection() {}
 
     /** Reads the section at the buffer's position. Returns whether there is one. */
-    static boolean read(ByteBuffer in) throws IOException {
+    public static boolean read(ByteBuffer in) throws IOException {
         if (in.remaining() < 2 * Integer.BYTES || in.getInt(in.position()) != MARKER) {
             return false;
         }
@@ -25,7 +28,7 @@ final class FormatSection {
         return true;
     }
 
-    static void write(boolean usesNewFormats, DataOutput out) throws IOException {
+    public static void write(boolean usesNewFormats, DataOutput out) throws IOException {
         if (usesNewFormats) {
             out.writeInt(MARKER);
             out.writeInt(Batch.NEW_FORMATS_LEVEL);
