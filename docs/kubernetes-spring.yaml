@@ -42,7 +42,10 @@ spec:
             - name: POD_IP
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
+            # The first start waits for a file that you create by hand. No init container or hook may create it.
             - {name: PAXOS_AUTO_JOIN, value: "true"}
+            # A restore needs a new name for the cluster:
+            # - {name: PAXOS_CLUSTER, value: shop-b}
             - {name: PAXOS_NODE, value: "n$(POD_INDEX)"}
             - name: PAXOS_PEERS
               value: "n1=shop-1.shop-members:7201,n2=shop-2.shop-members:7201,n3=shop-3.shop-members:7201"

@@ -44,7 +44,10 @@ spec:
             - name: POD_IP
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}
+            # The first start waits for a file that you create by hand. No init container or hook may create it.
             - {name: PAXOS_KV_AUTO_JOIN, value: "true"}
+            # A restore needs a new name for the cluster:
+            # - {name: PAXOS_KV_CLUSTER_NAME, value: shop-b}
             - {name: PAXOS_KV_ID, value: "n$(POD_INDEX)"}
             - {name: PAXOS_KV_CLUSTER, value: "n1=kv-1.kv:7101,n2=kv-2.kv:7101,n3=kv-3.kv:7101"}
             - {name: PAXOS_KV_CLUSTER_SECRET_FILE, value: /secrets/cluster.secret}

@@ -14,7 +14,7 @@ interface Application {
      * The names in a manifest.
      *
      * @param firstStart the index of its commands among the code blocks of the page's first section
-     * @param image the image's name without its tag
+     * @param image the image's name without its tag, which is also the label of the pods
      */
     record Names(
             String set,
@@ -26,7 +26,7 @@ interface Application {
 
     Names names();
 
-    /** Writes the files of an image into an empty directory. */
+    /** Writes the files of an image into a directory that has only {@code paxos-kv.jar} and its libraries. */
     void buildImage(Path root, boolean hasBug) throws IOException;
 
     /** Adds 1 to a counter through a pod. Returns its new value, or nothing if the outcome is unknown. */

@@ -19,8 +19,9 @@ final class CounterLoad {
     private final Application application;
     private final AtomicLong acknowledged = new AtomicLong();
 
-    private long lastValue;
+    private volatile long lastValue;
     private int turn;
+    private boolean isPaused;
 
     CounterLoad(ControlPlane plane, Application application) {
         this.plane = plane;
@@ -28,7 +29,10 @@ final class CounterLoad {
         Background.repeat("load", Duration.ofMillis(100), this::write);
     }
 
-    private void write() {
+    private synchronized void write() {
+        if (isPaused) {
+            return;
+        }
         List<String> addresses = List.copyOf(
                 plane.endpointsOf(application.names().clientService()).values());
         for (int i = 0; i < WRITES_PER_LOOKUP && !addresses.isEmpty(); i++) {
@@ -40,6 +44,21 @@ final class CounterLoad {
             lastValue = value.getAsLong();
             acknowledged.incrementAndGet();
         }
+    }
+
+    /** Waits for the writes in flight. */
+    synchronized void pause(boolean pauses) {
+        isPaused = pauses;
+    }
+
+    /** Returns the highest acknowledged value. */
+    long lastValue() {
+        return lastValue;
+    }
+
+    /** Accepts the loss of the writes after this value. Call it while no pod is ready. */
+    void expectRestoreOf(long value) {
+        lastValue = value;
     }
 
     long acknowledged() {

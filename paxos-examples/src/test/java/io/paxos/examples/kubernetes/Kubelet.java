@@ -76,7 +76,8 @@ final class Kubelet {
         }
         for (JsonNode machine : plane.get("/api/v1/nodes").path("items")) {
             String name = machine.at("/metadata/name").asString();
-            if (!machine.at("/spec/unschedulable").asBoolean(false) && taken.add(name)) {
+            boolean isOff = machine.at("/spec/taints").toString().contains("out-of-service");
+            if (!isOff && !machine.at("/spec/unschedulable").asBoolean(false) && taken.add(name)) {
                 plane.send(
                         "POST",
                         ControlPlane.NAMESPACE + "/bindings",

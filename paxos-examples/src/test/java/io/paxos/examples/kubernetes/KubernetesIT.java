@@ -37,15 +37,15 @@ class KubernetesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"shop", "memory"})
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void theClusterSurvivesAnUpdateALostVolumeAndAFailedCommand(String application) throws Exception {
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void theClusterSurvivesAnUpdateAndEachFailureOfThePage(String application) throws Exception {
         play(application, "short");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"shop", "memory", "disk"})
     @Tag("thorough")
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void theClusterAlsoSurvivesADrainAndChangesItsSize(String application) throws Exception {
         play(application, "full");
     }
@@ -79,7 +79,7 @@ class KubernetesIT {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertTrue(play.waitFor(14, TimeUnit.MINUTES), this::logs);
+            assertTrue(play.waitFor(19, TimeUnit.MINUTES), this::logs);
         } finally {
             play.destroyForcibly().waitFor();
         }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.kv.ClassArchive;
 import io.paxos.examples.kv.Tools;
 import io.paxos.examples.manual.MarkdownPage;
 import java.io.IOException;
@@ -43,6 +44,10 @@ final class KubernetesPlay {
     private final Application application;
     private final String set;
     private final String functions;
+
+    /** The operator's copy, which some steps edit. */
+    private final String manifest;
+
     private final ControlPlane plane;
     private final Kubelet kubelet;
     private final CounterLoad load;
@@ -53,13 +58,15 @@ final class KubernetesPlay {
     private KubernetesPlay(Path home, Path jar, Application application) throws IOException, GeneralSecurityException {
         this.application = application;
         this.set = application.names().set();
-        this.functions = "paxos_kv() { java -XX:TieredStopAtLevel=1 -jar '" + jar + "' \"$@\"; }\n"
-                + commandsOf("Update the pods", 0);
+        this.functions = "paxos_kv() { java -XX:TieredStopAtLevel=1 -jar '" + jar + "' \"$@\"; }\n" + PodExec.KUBECTL
+                + commandsOf("Update the pods", 0) + commandsOf("Run paxos-kv in a pod", 0);
         Sandbox.createNetwork();
-        Files.createSymbolicLink(home.resolve("docs"), Path.of("../docs").toAbsolutePath());
+        this.manifest = set.equals("kv") ? "docs/kubernetes.yaml" : "docs/kubernetes-spring.yaml";
+        Files.createDirectory(home.resolve("docs"));
+        Files.copy(Path.of("..", manifest), home.resolve(manifest));
         this.plane = new ControlPlane(home);
-        this.kubelet =
-                new Kubelet(plane, buildImages(home), home, application.names().memberService());
+        this.kubelet = new Kubelet(
+                plane, buildImages(home, jar), home, application.names().memberService());
         this.load = new CounterLoad(plane, application);
         Background.repeat("kubelet", Duration.ofMillis(250), kubelet::step);
         Background.repeat("majority", Duration.ofMillis(20), () -> {
@@ -72,14 +79,19 @@ final class KubernetesPlay {
     public static void main(String[] arguments) throws IOException, GeneralSecurityException {
         Path home = Path.of(arguments[0]);
         Path jar = Path.of(arguments[1]);
-        Application application = arguments[2].equals("shop") ? new ShopApplication() : new KvApplication(jar, home);
+        Application application = arguments[2].equals("shop") ? new ShopApplication() : new KvApplication(home);
         var play = new KubernetesPlay(home, jar, application);
         boolean hasStore = arguments[2].equals("disk");
         play.startCluster(hasStore);
         play.checkPortsAreClosed();
         play.updatePods();
         play.loseVolume();
+        var recovery = new RecoveryPlay(play, play.kubelet, play.load);
+        recovery.replaceBadImage();
+        recovery.replaceLostMachine();
+        recovery.restoreAfterTheLossOfAllVolumes();
         if (arguments[3].equals("full")) {
+            recovery.restoreFromASurvivor();
             play.drainMachine();
             play.growToFive();
             play.shrinkToThree();
@@ -89,10 +101,11 @@ final class KubernetesPlay {
         play.checkPods();
     }
 
-    private Map<String, Path> buildImages(Path home) throws IOException {
+    private Map<String, Path> buildImages(Path home, Path jar) throws IOException {
         Map<String, Path> images = new TreeMap<>();
         for (int tag = 1; tag <= 2; tag++) {
             Path root = home.resolve("image-" + tag);
+            ClassArchive.copyJars(jar, Path.of(root + ClassArchive.DIRECTORY));
             application.buildImage(root, tag == 1);
             Tools.must("chmod", "-R", "a+rX", root.toString());
             images.put(application.names().image() + ":" + tag, root);
@@ -101,12 +114,12 @@ final class KubernetesPlay {
     }
 
     private void startCluster(boolean hasDiskStore) {
-        String commands = commandsOf("Start the cluster", application.names().firstStart());
-        run(
-                hasDiskStore
-                        ? commands.replaceAll(
-                                "kubectl apply -f (.*)", "sed 's/value: memory/value: disk/' $1 | kubectl apply -f -")
-                        : commands.replace("kubectl apply", "kubectl apply --validate=strict"));
+        if (hasDiskStore) {
+            run("sed -i 's/value: memory/value: disk/' " + manifest);
+        }
+        run(commandsOf("Start the cluster", application.names().firstStart())
+                .replace("kubectl apply", "kubectl apply --validate=strict"));
+        run(commandsOf("Start the cluster", 2));
         awaitService("the first start", 3);
     }
 
@@ -140,7 +153,7 @@ final class KubernetesPlay {
     }
 
     private void loseVolume() {
-        RunningPod lost = kubelet.pod(set + "-2");
+        RunningPod lost = pod(2);
         lost.loseMachineAtDeletion();
         run(commandsOf("Replace a lost volume", 0));
         await("the end of the lost pod", () -> !kubelet.pods().contains(lost));
@@ -202,9 +215,8 @@ final class KubernetesPlay {
         poison();
         List<RunningPod> before = kubelet.pods();
         run("kubectl set image statefulset/shop server=" + application.names().image() + ":2");
-        String label = set.equals("kv") ? "paxos-kv" : set;
         // The new pods have the old names, so kubectl could wait for their deletion indefinitely.
-        plane.shell("kubectl delete pods --wait=false -l app=" + label);
+        run("kubectl delete pods --wait=false -l app=shop");
         await("the end of all pods", () -> Collections.disjoint(before, kubelet.pods()));
         awaitService("the restart of all pods with a fix", 3);
         // The first command was skipped. The corrected build has applied the second.
@@ -213,7 +225,7 @@ final class KubernetesPlay {
 
     /** Sends a command that throws, and waits until all nodes wait at it. */
     private Matcher poison() {
-        majority = 0;
+        allowOutage();
         assertEquals(OptionalLong.empty(), application.increment(addressOf(1), Application.POISON));
         await("the failure on all voters", () -> readinessOf(1).contains("All voters have failed there"));
         await("the probes", () -> kubelet.pods().stream().noneMatch(RunningPod::isReady));
@@ -223,7 +235,7 @@ final class KubernetesPlay {
         return failed;
     }
 
-    private String readinessOf(int pod) {
+    String readinessOf(int pod) {
         try {
             var request = (HttpURLConnection) URI.create("http://" + addressOf(pod) + ":8001/ready")
                     .toURL()
@@ -258,18 +270,27 @@ final class KubernetesPlay {
     }
 
     /** Waits until this many pods are ready, and further writes are acknowledged. */
-    private void awaitService(String step, int replicas) {
+    void awaitService(String step, int replicas) {
         await(
                 step,
                 () -> kubelet.pods().size() == replicas
                         && kubelet.pods().stream().allMatch(RunningPod::isReady));
         majority = replicas / 2 + 1;
+        awaitWrites(step);
+    }
+
+    void awaitWrites(String step) {
         long before = load.acknowledged();
         await("writes after " + step, () -> load.acknowledged() > before + 30);
         System.out.println(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos) + " s: " + step);
     }
 
-    private void await(String step, BooleanSupplier isDone) {
+    /** Lets any number of members stop, until the next {@link #awaitService}. */
+    void allowOutage() {
+        majority = 0;
+    }
+
+    void await(String step, BooleanSupplier isDone) {
         long deadline = System.nanoTime() + STEP_TIMEOUT.toNanos();
         while (!isDone.getAsBoolean()) {
             assertTrue(System.nanoTime() - deadline < 0, () -> "no end of " + step + "; pod 1 says " + readinessOf(1));
@@ -277,16 +298,18 @@ final class KubernetesPlay {
         }
     }
 
-    private String commandsOf(String section, int index) {
+    String commandsOf(String section, int index) {
         return MarkdownPage.findAll(
                         "(?ms)^ *```sh\\n(.*?)^ *```$", page.section(section).text())
                 .get(index);
     }
 
     /** Runs commands that name the page's pods and program. */
-    private String run(String commands) {
+    String run(String commands) {
         return plane.shell(functions
                 + commands.replaceAll("(?m)^ *paxos-kv ", "paxos_kv ")
+                        .replace("docs/kubernetes-spring.yaml", manifest)
+                        .replace("app=shop", "app=" + application.names().image())
                         .replaceAll("shop(?=-\\d)|(?<=statefulset/)shop", set));
     }
 
@@ -296,6 +319,10 @@ final class KubernetesPlay {
     }
 
     private String addressOf(int pod) {
-        return kubelet.pod(set + "-" + pod).sandbox.address();
+        return pod(pod).sandbox.address();
+    }
+
+    RunningPod pod(int number) {
+        return kubelet.pod(set + "-" + number);
     }
 }

@@ -27,7 +27,7 @@ import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** The key-value server of {@code docs/kubernetes.yaml}. */
-record KvApplication(Path jar, Path home) implements Application {
+record KvApplication(Path home) implements Application {
     private static final String DECODING = "KvCommand command = KvCommand.decode(entry.command());";
     private static final PlantedBug BUG = new PlantedBug(
             KvStateMachine.class,
@@ -43,7 +43,6 @@ record KvApplication(Path jar, Path home) implements Application {
     @Override
     public void buildImage(Path root, boolean hasBug) throws IOException {
         Path directory = Path.of(root + ClassArchive.DIRECTORY);
-        ClassArchive.copyJars(jar, directory);
         if (hasBug) {
             Path classes = Files.createDirectory(home.resolve("bug"));
             BUG.compile(classes);

@@ -39,8 +39,8 @@ final class PodInputs {
         return pod.at("/spec/securityContext/runAsUser") + ":" + pod.at("/spec/securityContext/runAsGroup");
     }
 
-    /** Returns the variables as {@code NAME=VALUE}, and then the words of the command. */
-    List<String> program(String address) {
+    /** Returns the variables as {@code NAME=VALUE}. */
+    List<String> variables(String address) {
         Map<String, String> variables = serviceLinks();
         variables.put("HOSTNAME", pod.at("/metadata/name").asString());
         variables.put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"); // All pods share this machine's processors.
@@ -49,6 +49,12 @@ final class PodInputs {
         }
         List<String> words = new ArrayList<>();
         variables.forEach((name, value) -> words.add(name + "=" + value));
+        return words;
+    }
+
+    /** Returns the {@link #variables}, and then the words of the command. */
+    List<String> program(String address) {
+        List<String> words = variables(address);
         container.path("command").forEach(word -> words.add(word.asString()));
         container.path("args").forEach(word -> words.add(word.asString()));
         return words;

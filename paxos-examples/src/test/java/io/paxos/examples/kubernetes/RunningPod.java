@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** The life of one pod, on its own thread: it starts, probes, restarts and ends the container. */
@@ -29,7 +30,8 @@ final class RunningPod {
     private final ControlPlane plane;
     private final JsonNode pod;
     private final PodInputs inputs;
-    private final Path image;
+    private final @Nullable Path image;
+    private final PodExec exec;
     private final Path hosts;
     private final Path log;
 
@@ -38,13 +40,16 @@ final class RunningPod {
     private volatile boolean isMember;
     private volatile boolean isReady;
     private volatile boolean hasLostMachine;
+    private volatile boolean isOff;
 
-    RunningPod(ControlPlane plane, JsonNode pod, Path image, Path home) {
+    /** @param image null if the registry lacks it */
+    RunningPod(ControlPlane plane, JsonNode pod, @Nullable Path image, Path home) {
         this.plane = plane;
         this.pod = pod;
         this.image = image;
         this.name = pod.at("/metadata/name").asString();
         this.inputs = new PodInputs(plane, pod, home);
+        this.exec = new PodExec(home, name);
         this.sandbox = new Sandbox(name);
         this.hosts = home.resolve("hosts-" + sandbox.address());
         this.log = home.resolve(name + ".log");
@@ -61,33 +66,51 @@ final class RunningPod {
 
     /** Returns when the pod is gone. */
     void run() throws IOException, InterruptedException {
+        if (image == null) {
+            while (!isDeleted) {
+                Thread.sleep(STEP_MILLIS);
+            }
+            sandbox.unplug();
+        } else {
+            runContainer(image);
+        }
+        if (!isOff) {
+            plane.send(
+                    "DELETE",
+                    path(),
+                    Map.of("gracePeriodSeconds", 0, "preconditions", Map.of("uid", pod.at("/metadata/uid"))));
+        }
+    }
+
+    private void runContainer(Path root) throws IOException, InterruptedException {
         List<Sandbox.Mount> mounts = new ArrayList<>(inputs.mounts());
         mounts.add(new Sandbox.Mount(hosts, "/etc/hosts", false));
         while (!isDeleted) {
             report(false);
             process = new ProcessBuilder(
-                            sandbox.commandFor(image, inputs.user(), mounts, inputs.program(sandbox.address())))
+                            sandbox.commandFor(root, inputs.user(), mounts, inputs.program(sandbox.address())))
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                     .start();
             probeUntilTheEnd();
+            exec.close();
             if (!isDeleted) {
                 isMember = false;
                 exits.add(process.waitFor());
             }
         }
         terminate();
-        plane.send(
-                "DELETE",
-                path(),
-                Map.of("gracePeriodSeconds", 0, "preconditions", Map.of("uid", pod.at("/metadata/uid"))));
     }
 
-    private void probeUntilTheEnd() throws InterruptedException {
+    private void probeUntilTheEnd() throws IOException, InterruptedException {
         Probe startup = probe("startupProbe");
         Probe liveness = probe("livenessProbe");
         Probe readiness = probe("readinessProbe");
         while (!isDeleted && !process.waitFor(STEP_MILLIS, TimeUnit.MILLISECONDS)) {
+            Optional<ProcessHandle> program = jvm();
+            if (!exec.isOpen() && program.isPresent()) {
+                exec.openIfStarted(program.get(), inputs.user(), inputs.variables(sandbox.address()));
+            }
             if (startup.isUp()) {
                 liveness.runIfDue();
                 readiness.runIfDue();
@@ -123,6 +146,9 @@ final class RunningPod {
             sandbox.unplug();
             jvm().ifPresent(ProcessHandle::destroyForcibly);
             process.waitFor();
+            if (isOff) {
+                report(false); // as the controller of nodes does
+            }
             return;
         }
         long pauseSeconds =
@@ -147,6 +173,13 @@ final class RunningPod {
     /** Makes the deletion act like the loss of the machine: no signal arrives, and no connection closes. */
     void loseMachineAtDeletion() {
         hasLostMachine = true;
+    }
+
+    /** Loses the machine at once. Its kubelet then never confirms the deletion of the pod. */
+    void powerOff() {
+        hasLostMachine = true;
+        isOff = true;
+        isDeleted = true;
     }
 
     boolean isReady() {
