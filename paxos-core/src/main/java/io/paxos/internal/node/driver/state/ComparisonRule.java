@@ -39,8 +39,9 @@ final class ComparisonRule {
     static List<NodeId> majorityAgainst(long ownHash, Map<NodeId, Long> hashes, Membership membership) {
         for (long hash : hashes.values()) {
             if (hash != ownHash) {
-                List<NodeId> voters = hashes.keySet().stream()
-                        .filter(voter -> hashes.get(voter) == hash)
+                List<NodeId> voters = hashes.entrySet().stream()
+                        .filter(voter -> voter.getValue() == hash)
+                        .map(Map.Entry::getKey)
                         .toList();
                 if (voters.size() >= majorityOf(membership)) {
                     return voters;

@@ -352,7 +352,7 @@ public final class StateComparison {
         }
     }
 
-    /** @param isWithheld whether the sender answers nothing from its state */
+    /** Takes the answer of another member, and whether that member withholds its state. */
     public void onAnswer(NodeId from, ComparisonAnswer answer, boolean isWithheld) {
         if (partners().contains(from)) {
             standing.onPeerAnswered(from, isWithheld);
