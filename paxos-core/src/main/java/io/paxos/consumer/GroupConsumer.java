@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.consumer;
 
+import io.paxos.HoldResult;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
 import io.paxos.OtherLogException;
+import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.LogMark;
 import io.paxos.internal.facade.MarkCheck;
@@ -198,11 +200,10 @@ final class GroupConsumer {
                 });
     }
 
-    /** Holds the last consumed slot too, because a consumer of release 0.6.0 reads from the stored position. */
     private void hold(LogCursor cursor, boolean mayBeBehind) {
         idleReads = 0;
         context.ask(
-                () -> cursor.reader.hold(context.name, cursor.mark.encode()),
+                () -> requestHold(cursor),
                 unlessEnded(result -> {
                     warnOf(missedHolds.onHold(result.missed(), context.threads.nowNanos()));
                     waiters.onReached(cursor.next());
@@ -214,6 +215,17 @@ final class GroupConsumer {
                     }
                 }),
                 unlessEnded(this::onReadFailed));
+    }
+
+    /** Also holds the last consumed slot unless it is trimmed, because a consumer of release 0.6.0 reads from there. */
+    private CompletableFuture<HoldResult> requestHold(LogCursor cursor) {
+        Position marked = cursor.mark.encode();
+        return cursor.reader
+                .hold(context.name, marked)
+                .exceptionallyCompose(failure ->
+                        Futures.causeOf(failure) instanceof LogTrimmedException && !marked.equals(cursor.next())
+                                ? cursor.reader.hold(context.name, cursor.next())
+                                : CompletableFuture.failedFuture(failure));
     }
 
     private void warnOf(List<NodeId> missed) {

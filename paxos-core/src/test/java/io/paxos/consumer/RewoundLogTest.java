@@ -85,6 +85,21 @@ class RewoundLogTest {
         assertEquals(List.of("a", "b", "c", "x"), pages.texts(0));
     }
 
+    @Test
+    void aLogThatBeginsRightAfterTheConsumedSlotIsNoGap() {
+        MemoryGroups groups = new MemoryGroups(1);
+        MemoryGroups.MemoryLog log = groups.logs.get(1);
+        MemoryPages store = new MemoryPages();
+        for (String command : List.of("a", "b")) {
+            log.append(command);
+            try (LogConsumer consumer = LogConsumer.ofLog("audit", log, store)) {
+                consumer.caughtUp().join();
+            }
+            log.firstSlot = log.end().join().slot();
+        }
+        assertEquals(List.of("a", "b"), store.texts(0));
+    }
+
     /** That release holds and reads the stored position as it is, and stores the plain position of each page. */
     @Test
     void aConsumerOfRelease060CanShareTheStore() throws Exception {

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.LogReader;
 import io.paxos.LogTrimmedException;
+import io.paxos.OtherLogException;
+import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +69,41 @@ class LogCopierTest {
                     assertThrows(IOException.class, () -> copier.copy(Position.FIRST, new Position(1_000, 0)));
 
             assertTrue(failure.getMessage().contains("was renamed or removed"), failure::getMessage);
+        }
+    }
+
+    @Test
+    void aCopyStopsAtARewoundLog() throws Exception {
+        try (var cluster = TestCluster.builder(() -> StateMachine.NONE)
+                .voters(1)
+                .configure(node -> node.logRetainedBytes(1 << 20))
+                .start()) {
+            writeAndCopy(cluster.leader(), 1);
+            cluster.stop(cluster.leader());
+            Path snapshot = root.resolve("snapshot");
+            try (Stream<Path> files = Files.walk(cluster.directory(1))) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, snapshot.resolve(cluster.directory(1).relativize(file)));
+                }
+            }
+            writeAndCopy(cluster.start(1), 2);
+            cluster.stop(cluster.leader());
+            String copied = Files.readString(root.resolve("copy"));
+
+            PaxosNode rewound = cluster.start(1, node -> node.directory(snapshot));
+
+            assertThrows(OtherLogException.class, () -> writeAndCopy(rewound, 6));
+            assertEquals(copied, Files.readString(root.resolve("copy")));
+        }
+    }
+
+    private void writeAndCopy(PaxosNode node, int commands) throws IOException, InterruptedException {
+        for (int i = 0; i < commands; i++) {
+            node.submit(new byte[commands]).join();
+        }
+        try (CopyFile file = CopyFile.open(root.resolve("copy"), entry -> "entry")) {
+            new LogCopier(node.reader(), "audit", file, false)
+                    .copy(Position.FIRST, node.reader().end().join());
         }
     }
 
