@@ -32,8 +32,8 @@ final class PlainLog {
     }
 
     /**
-     * Releases before 0.7 wrote no marker. Their plain logs have a retention, and only snapshots without a state. One of
-     * those is at the floor, unless nothing is trimmed.
+     * Releases before 0.7 wrote no marker. Their plain logs have a retention, and only snapshots without a state. One
+     * of those is at the floor, unless nothing is trimmed.
      */
     private static boolean isOfEarlierRelease(Storage directory) throws IOException {
         if (directory.status(INDEX_FILE) == null) {
