@@ -63,7 +63,8 @@ final class ControlPlane {
         launch(
                 "kube-controller-manager",
                 "--kubeconfig=config --leader-elect=false --secure-port=0 --controllers=statefulset,disruption,"
-                        + "endpointslice,serviceaccount,garbagecollector,pvc-protection,podgc,taint-eviction-controller");
+                        + "endpointslice,serviceaccount,garbagecollector,pvc-protection,"
+                        + "podgc,taint-eviction-controller");
         launch("kubectl", "--kubeconfig=config proxy --port=8080");
         shell("until kubectl --server " + PROXY + " get serviceaccount default; do sleep 1; done");
     }
