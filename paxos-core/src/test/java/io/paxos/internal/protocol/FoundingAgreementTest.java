@@ -14,6 +14,7 @@ import static io.paxos.internal.protocol.Given.memory;
 import static io.paxos.internal.protocol.Wanted.wanted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.message.Message;
 import io.paxos.internal.message.Message.Accept;
 import io.paxos.internal.message.Message.Canvass;
 import io.paxos.internal.message.Message.FoundingActivation;
@@ -119,6 +120,21 @@ class FoundingAgreementTest {
         wanted().notice(new Notice.FoundingActivated(FOUNDING)).of(a.force());
         assertEquals(Role.FOLLOWER, a.replica.status().role());
         wanted().of(a.hear(C, new FoundingAdopted(FOUNDING)));
+    }
+
+    @Test
+    void aLearnerOfAnotherClusterStopsTheFoundingAtEachStep() {
+        var ofOtherCluster = new Message.FollowRequest(OTHER_ID);
+        Stepper member = start(fresh(B));
+        member.hear(NON_MEMBER, ofOtherCluster);
+        wanted().of(member.hear(A, new FoundingOffer(OURS)));
+
+        Stepper founder = start(adopted(A));
+        founder.hear(NON_MEMBER, ofOtherCluster);
+        for (MemberId voter : List.of(A, B, C)) {
+            wanted().of(founder.hear(voter, new FoundingAdopted(FOUNDING)));
+        }
+        assertEquals(NON_MEMBER.node(), founder.replica.survivor());
     }
 
     @Test

@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.paxos.internal.journal.MemoryStorage;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.model.Ballot;
+import io.paxos.internal.model.Proposal;
+import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.model.Value;
 import io.paxos.internal.transport.StoredAges.Sighting;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
@@ -65,6 +68,24 @@ class AgeLedgerTest {
                         List.of(new DirectoryAge(3, 33, 2)),
                         List.of(new Sighting(PEER, PEERS_AGE))),
                 StoredAges.decode(ByteBuffer.wrap(HexFormat.of().parseHex(SAMPLE))));
+    }
+
+    @Test
+    void eachPromiseProposalAndVoteRaisesTheAge() throws IOException {
+        var ballot = new Ballot(1, SELF);
+        var slots = new SlotRange(1, 1);
+        for (Message message : List.of(
+                new Message.Prepare(ballot, 1, 1),
+                new Message.Promise(ballot, 1, slots, 0, 0, List.of(), List.of(), List.of()),
+                new Message.Accept(new Proposal(1, ballot, Value.of(new byte[1]))),
+                new Message.Accepted(ballot, slots, ballot, 0))) {
+            disk = new MemoryStorage();
+            AgeLedger ledger = start(1, 11);
+            ledger.onSending(message);
+            ledger.store();
+
+            assertEquals(new DirectoryAge(1, 11, 1), ledger.age(), message::toString);
+        }
     }
 
     @Test

@@ -60,6 +60,9 @@ import java.util.function.UnaryOperator;
 /** A node without threads. The test runs the iterations and controls the disk, state machine and network. */
 public final class TurnedNode implements IdealLinkPorts {
 
+    /** The nodes of other foundings that the transport has refused, until the driver takes them. */
+    public final List<NodeId> refusedFoundings = new ArrayList<>();
+
     /** A frame in flight. */
     public record Sent(NodeId to, MessageFrame frame) {}
 
@@ -134,6 +137,13 @@ public final class TurnedNode implements IdealLinkPorts {
             @Override
             public Set<NodeId> configuredNodes() {
                 return configuredNodes;
+            }
+
+            @Override
+            public Set<NodeId> takeOtherFoundings() {
+                Set<NodeId> taken = Set.copyOf(refusedFoundings);
+                refusedFoundings.clear();
+                return taken;
             }
 
             @Override

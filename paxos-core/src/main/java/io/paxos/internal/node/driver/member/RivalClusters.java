@@ -100,12 +100,13 @@ public final class RivalClusters {
         }
         askAtMillis = nowMillis + askIntervalMillis;
         waitEndMillis = Math.min(waitEndMillis, nowMillis + firstAnswersMillis);
+        Set<NodeId> refused = ports.peers().takeOtherFoundings(); // Old reports must not count after a shrink.
         if (!members.isOnlyVoter()) {
             awaited.clear();
             rivals.clear();
             return;
         }
-        ports.peers().takeOtherFoundings().forEach(node -> onContact(node, true));
+        refused.forEach(node -> onContact(node, true));
         awaited.removeIf(node -> nowMillis >= waitEndMillis || members.isListed(node));
         rivals.entrySet()
                 .removeIf(rival -> !configured.contains(rival.getKey())

@@ -46,6 +46,21 @@ class RivalClustersTest {
     }
 
     @Test
+    void aRefusedNodeIsTheRivalOfAnOnlyVoterAndIsForgottenByAnyOther() {
+        TurnedCluster three = new TurnedCluster(3);
+        TurnedNode oneOfThree = three.settle();
+        TurnedNode only = cluster.settle();
+        oneOfThree.refusedFoundings.add(NON_MEMBER.node());
+        only.refusedFoundings.add(NON_MEMBER.node());
+        three.run(200);
+        cluster.run(200);
+
+        assertEquals(List.of(NON_MEMBER.node()), only.driver.status().cluster().rivals());
+        assertEquals(List.of(), oneOfThree.driver.status().cluster().rivals());
+        assertEquals(List.of(), oneOfThree.refusedFoundings);
+    }
+
+    @Test
     void aClusterThatDoesNotListTheAskingNodeAnswersIt() {
         TurnedNode asking = restartListingANonMember();
         asking.turn(cluster.nowMillis);
