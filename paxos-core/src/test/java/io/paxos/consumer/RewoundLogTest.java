@@ -86,6 +86,18 @@ class RewoundLogTest {
     }
 
     @Test
+    void aHandMadePositionAfterAWholeSlotIsNoChecksum() throws IOException {
+        try (PaxosNode node = start("data")) {
+            write(node, "x".repeat(300).split(""));
+            Position skipped = new Position(node.reader().end().join().slot() - 1, Integer.MAX_VALUE);
+            pages.setPosition(0, new ConsumerPosition(node.reader().logId().join(), skipped));
+            write(node, "d");
+            consume(node);
+        }
+        assertEquals(List.of("a", "b", "c", "d"), pages.texts(0));
+    }
+
+    @Test
     void aLogThatBeginsRightAfterTheConsumedSlotIsNoGap() {
         MemoryGroups groups = new MemoryGroups(1);
         MemoryGroups.MemoryLog log = groups.logs.get(1);

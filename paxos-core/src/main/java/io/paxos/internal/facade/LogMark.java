@@ -20,6 +20,9 @@ import java.util.zip.CRC32C;
  *   index = 1 &lt;&lt; 30 | distance &lt;&lt; 22 | checksum
  * </pre>
  *
+ * <p>Users write high indexes by hand too, to skip the rest of a slot. So no fingerprint uses the likely ones: 2^30,
+ * and everything from 1,916,796,928 up to {@link Integer#MAX_VALUE}.
+ *
  * @param next the position of the next read
  * @param firstSlot the slot of the last entry. Without a checksum, no entry lies between this slot and {@code next}
  * @param checksum 22 bits, or 0 if the last entry is unknown
@@ -28,13 +31,13 @@ public record LogMark(Position next, long firstSlot, int checksum) {
     private static final int MARKED = 1 << 30;
     private static final int CHECKSUM_BITS = 22;
     private static final int CHECKSUM_MAX = (1 << CHECKSUM_BITS) - 1;
-    private static final int DISTANCE_MAX = 255;
+    private static final int DISTANCE_MAX = 200;
 
     /** Decodes a result of {@link #encode}. Any other position gets an empty fingerprint. */
     public static LogMark decode(Position position) {
         long slot = position.slot();
         int distance = (position.index() - MARKED) >> CHECKSUM_BITS;
-        if (position.index() < MARKED || distance >= slot || slot == Slots.MAX) {
+        if (position.index() <= MARKED || distance > DISTANCE_MAX || distance >= slot || slot == Slots.MAX) {
             return new LogMark(position, position.index() == 0 ? slot : slot + 1, 0);
         }
         return new LogMark(new Position(slot + 1, 0), slot - distance, position.index() & CHECKSUM_MAX);
@@ -46,7 +49,8 @@ public record LogMark(Position next, long firstSlot, int checksum) {
             return next;
         }
         long slot = next.slot() - 1;
-        return new Position(slot, MARKED | (int) (slot - firstSlot) << CHECKSUM_BITS | checksum);
+        int index = MARKED | (int) (slot - firstSlot) << CHECKSUM_BITS | checksum;
+        return index == MARKED ? next : new Position(slot, index);
     }
 
     /** Returns whether the mark states nothing about the log. */

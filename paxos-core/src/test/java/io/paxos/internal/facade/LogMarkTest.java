@@ -26,7 +26,8 @@ class LogMarkTest {
     void theEncodingIsFixed() {
         assertEquals(new Position(4, 0), markOf("ab.").next());
         assertEquals("3:1079580380", markOf("ab.").encode().toString());
-        assertEquals(new Position(3, 1 << 30 | 2 << 22), markOf("...").encode());
+        assertEquals(new Position(3, 1 << 30 | 2 << 22), new LogMark(new Position(4, 0), 1, 0).encode());
+        assertEquals(new Position(2, 0), markOf(".").encode());
     }
 
     @Test
@@ -35,6 +36,22 @@ class LogMarkTest {
             assertEquals(plain, LogMark.decode(plain).encode());
             assertTrue(passes(LogMark.decode(plain), ""));
         }
+    }
+
+    @Test
+    void likelyHandMadeIndexesCheckNothing() {
+        int max = Integer.MAX_VALUE;
+        for (int index : List.of(max, max - 1, max / 2, 1 << 30, 1_000_000_000, 1_916_796_928, 2_000_000_000)) {
+            Position plain = new Position(1_000, index);
+            assertEquals(new LogMark(plain, 1_001, 0), LogMark.decode(plain));
+        }
+    }
+
+    @Test
+    void theFurthestEntryKeepsItsChecksum() {
+        LogMark mark = markOf("a" + ".".repeat(200));
+        assertTrue(passes(mark, "a" + ".".repeat(200)));
+        assertFalse(passes(mark, "x" + ".".repeat(200)));
     }
 
     @Test
@@ -52,7 +69,7 @@ class LogMarkTest {
     void afterManyEmptySlotsTheLatestOnesMustStillBeEmpty() {
         String log = "a" + ".".repeat(300);
         LogMark mark = LogMark.decode(markOf(log).encode());
-        assertEquals(new LogMark(new Position(302, 0), 46, 0), mark);
+        assertEquals(new LogMark(new Position(302, 0), 101, 0), mark);
         assertTrue(passes(mark, log + "b"));
         assertFalse(passes(mark, "a" + ".".repeat(100) + "x" + ".".repeat(300)));
     }
