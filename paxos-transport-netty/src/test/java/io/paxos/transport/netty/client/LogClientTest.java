@@ -185,6 +185,23 @@ class LogClientTest {
     }
 
     @Test
+    void aWriteThatOnlyAnAttachmentConfirmsMakesOneReadLinearizable() {
+        openNextNode(false);
+        submit();
+        SessionId session = links.getFirst().attached.getFirst();
+        client.onMessage(0, new ClientMessage.Attached(session, 2, 0));
+        flush();
+        var before = read(ReadLevel.LOCAL);
+        answer(ReadLevel.LOCAL, 6);
+
+        client.onMessage(0, new ClientMessage.Attached(session, 3, 0));
+        var after = read(ReadLevel.LOCAL);
+        answer(ReadLevel.LINEARIZABLE, 7);
+
+        assertEquals(List.of(6L, 7L), List.of(before.join().slot(), after.join().slot()));
+    }
+
+    @Test
     void aReadIsComparedWithWhatWasSeenWhenItBegan() {
         openNextNode(false);
         openNextNode(false);

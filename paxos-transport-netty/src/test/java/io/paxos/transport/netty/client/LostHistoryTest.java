@@ -124,6 +124,35 @@ class LostHistoryTest {
     }
 
     @Test
+    void aLossOutlastsARestartAfterWhichOthersHaveFilledTheLog() throws Exception {
+        writeAfterASnapshot().close();
+        serve(startNode("shop", "snapshot"));
+        until("the loss", () -> client.execute(ONE, SHORT).join().toString().contains(REWOUND));
+
+        PaxosNode rewound = startNode("shop", "snapshot");
+        write(rewound, 30);
+        serve(rewound);
+
+        assertNotReady(client, REWOUND, Duration.ofSeconds(2));
+    }
+
+    @Test
+    void aLossEndsWithAVolumeThatIsLongerThanTheRefilledLog() throws Exception {
+        writeAfterASnapshot().close();
+        write(startNode("shop", "data"), 100);
+        PaxosNode rewound = startNode("shop", "snapshot");
+        serve(rewound);
+        until("the loss", () -> client.execute(ONE, SHORT).join().toString().contains(REWOUND));
+        write(rewound, 30);
+        assertNotReady(client, REWOUND, Duration.ofSeconds(1));
+
+        serve(startNode("shop", "data"));
+
+        client.awaitReady(TIMEOUT);
+        assertEquals(112, increment(client));
+    }
+
+    @Test
     void theSessionRevealsARewoundLogThatOthersHaveFilled() throws Exception {
         Watch watch = writeAfterASnapshot();
         watch.close();

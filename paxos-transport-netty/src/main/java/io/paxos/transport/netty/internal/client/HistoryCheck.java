@@ -8,9 +8,12 @@ import io.paxos.internal.node.client.ClientSession;
 import io.paxos.internal.session.SessionResult;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Attach;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Attached;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Detach;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Results;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Other clients may have filled a rewound log up to that slot already. So the probed node must also know the latest
  * command of the client's session, if it knows that session.
+ *
+ * <p>During a loss, each probed node is also asked for the {@link SessionEvidence}. The slots decide only if that
+ * evidence cannot.
  */
 final class HistoryCheck {
     private static final int NONE = NodeSelector.NONE;
@@ -34,6 +40,8 @@ final class HistoryCheck {
     private final BitSet unchecked = new BitSet();
     private final RemoteReads reads;
     private final ClientSession session;
+    private final List<? extends NodeLink> links;
+    private final SessionEvidence evidence;
     private final long timeoutMillis;
 
     private @Nullable PendingRead probe;
@@ -46,10 +54,21 @@ final class HistoryCheck {
     /** The link that has answered the last probe, until its next {@link Attached}. */
     private int probedLink = NONE;
 
-    HistoryCheck(RemoteReads reads, ClientSession session, long timeoutMillis) {
+    /** The link that was asked for the evidence, until it answers. */
+    private int askedLink = NONE;
+
+    /** The slot with which that link has answered the probe. */
+    private long askedSlot;
+
+    /** Whether a new connection has answered a probe that still awaits its verdict. */
+    private boolean hasNewConnection;
+
+    HistoryCheck(RemoteReads reads, ClientSession session, List<? extends NodeLink> links, ClientSettings settings) {
         this.reads = reads;
         this.session = session;
-        this.timeoutMillis = timeoutMillis;
+        this.links = links;
+        this.evidence = new SessionEvidence(settings.sessionSettings().sessionTimeoutMillis());
+        this.timeoutMillis = settings.timeoutMillis();
     }
 
     /** Returns why all calls must fail, or null. */
@@ -87,7 +106,7 @@ final class HistoryCheck {
         probe = null;
         boolean isAnswered = answer.status() == ReadStatus.ANSWERED;
         if (isAnswered && loss() != null) {
-            verdict.onAnswer(answer.slot(), unchecked.get(read.node()), seen.slot());
+            onProbedDuringLoss(read.node(), answer.slot());
         } else if (isAnswered) {
             onAnswer(read, answer);
             probedLink = hasHome ? NONE : read.node();
@@ -101,6 +120,30 @@ final class HistoryCheck {
         }
     }
 
+    private void onProbedDuringLoss(int link, long slot) {
+        if (evidence.session().equals(SessionId.NONE)) {
+            verdict.onAnswer(slot, unchecked.get(link), seen.slot());
+        } else {
+            askedLink = link;
+            askedSlot = slot;
+            hasNewConnection |= unchecked.get(link);
+            links.get(link).send(new Attach(evidence.session(), ClientSession.BOOT));
+        }
+    }
+
+    private void onEvidence(Attached attached, long nowMillis) {
+        SessionEvidence.Finding finding = evidence.onAttached(attached, nowMillis);
+        if (finding == SessionEvidence.Finding.UNDECIDED) {
+            verdict.onAnswer(askedSlot, hasNewConnection, seen.slot());
+        } else if (finding == SessionEvidence.Finding.OWN_HISTORY && askedSlot >= seen.slot()) {
+            verdict.reset();
+        } else {
+            verdict.onRewoundAnswer(askedSlot);
+        }
+        askedLink = NONE;
+        hasNewConnection = false;
+    }
+
     /** Takes the successful answer to a read. {@link RemoteReads} passes on an old one only if it is linearizable. */
     void onAnswer(PendingRead read, ReadAnswer answer) {
         if (loss() != null) {
@@ -109,15 +152,24 @@ final class HistoryCheck {
         if (read.isTooOld(answer)) {
             verdict.onLost(
                     "its log ends at slot " + answer.slot() + ", but had reached slot " + seen.slot(), answer.slot());
+            evidence.onLost(false);
         } else {
             seen.observe(answer.slot());
             seen.onPlaced(read.unplacedWrite());
         }
     }
 
-    void onResults(List<SessionResult> results) {
+    /** Call it before the session gets the message. Ignores the stored results of a log that may be rewound. */
+    void onResults(Results results, long nowMillis) {
+        if (loss() != null) {
+            return;
+        }
+        boolean isCurrent = results.session().equals(session.id());
         long highest = 0;
-        for (SessionResult result : results) {
+        for (SessionResult result : results.results()) {
+            if (isCurrent) {
+                evidence.onResult(results.session(), result, nowMillis);
+            }
             Position position = result.position();
             if (position == null) {
                 seen.onUnplacedWrite();
@@ -129,7 +181,14 @@ final class HistoryCheck {
     }
 
     /** Call it before the session gets the message. */
-    void onAttached(int link, Attached attached) {
+    void onAttached(int link, Attached attached, long nowMillis) {
+        if (loss() != null) {
+            if (link == askedLink && attached.session().equals(evidence.session())) {
+                links.get(link).send(new Detach(attached.session()));
+                onEvidence(attached, nowMillis);
+            }
+            return;
+        }
         if (attached.due() > session.firstOpenSequence()) {
             seen.onUnplacedWrite(); // The session ends these commands without their positions.
         }
@@ -141,16 +200,21 @@ final class HistoryCheck {
         if (attached.session().equals(probedSession) && isOpenThere && attached.due() < probedSequence) {
             long missing = probedSequence - attached.due();
             verdict.onLost("its log lacks " + missing + " acknowledged commands of this client", seen.slot());
+            evidence.onLost(true);
         }
     }
 
     void onOpened(int link) {
         unchecked.set(link, seen.slot() > 0);
         probedLink = link == probedLink ? NONE : probedLink;
+        askedLink = link == askedLink ? NONE : askedLink;
     }
 
     /** Keeps the slot, because a restored log begins above all earlier slots. */
     void onLogReplaced() {
         verdict.reset();
+        evidence.forget();
+        askedLink = NONE;
+        hasNewConnection = false;
     }
 }

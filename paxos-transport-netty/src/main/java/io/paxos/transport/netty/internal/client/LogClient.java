@@ -91,7 +91,7 @@ public final class LogClient implements RemoteReads.Port {
                 settings.answerMillis(),
                 settings.retryMillisMin());
         this.releases = new ReleaseGate(reads);
-        this.history = new HistoryCheck(reads, session, settings.timeoutMillis());
+        this.history = new HistoryCheck(reads, session, links, settings);
         this.isUsable = link -> loss == null && history.isChecked(link);
         this.watches = new RemoteWatches(links, selector, completer, history.seen);
         this.logLinks = new LogLinks(links, settings.answerMillis(), () -> denial);
@@ -357,9 +357,9 @@ public final class LogClient implements RemoteReads.Port {
         long now = settings.nowMillis();
         if (message instanceof ClientMessage.Results results) {
             reported = reported.after(results.results()); // an earlier home relies on it too
-            history.onResults(results.results());
+            history.onResults(results, now);
         } else if (message instanceof ClientMessage.Attached attached) {
-            history.onAttached(link, attached);
+            history.onAttached(link, attached, now);
         }
         switch (message) {
             case ClientMessage.Answers answers -> {

@@ -40,7 +40,8 @@ public final class RewindVerdict {
     }
 
     /**
-     * Takes a linearizable answer of a lost log, and ends the loss if it comes from the client's history.
+     * Takes a linearizable answer of a lost log, and ends the loss if it seems to come from the client's history.
+     * A rewound log that has grown unobserved passes too, so prefer other evidence.
      *
      * @param isNewConnection whether the node may have restarted since the previous answer
      */
@@ -51,7 +52,12 @@ public final class RewindVerdict {
         reached = current;
     }
 
-    /** Ends the loss, because another log has replaced this one. */
+    /** Takes a linearizable answer that is known to come from a rewound log. */
+    void onRewoundAnswer(long current) {
+        reached = current;
+    }
+
+    /** Ends the loss, because the client's history has returned, or another log has replaced this one. */
     public void reset() {
         loss = null;
     }
