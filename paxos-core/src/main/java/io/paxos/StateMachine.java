@@ -176,8 +176,9 @@ public interface StateMachine {
      * command with {@linkplain Entry#emit oversized events}. Each start takes one snapshot of the initial state.
      *
      * <p>Without a {@link #digest}, the members of one log also compare the written bytes, about every 30 seconds while
-     * commands arrive. A difference is only reported. To avoid such reports, write equal states as equal bytes. The
-     * node never holds two captures for these purposes at once.
+     * commands arrive. A node that a majority contradicts answers nothing from its state, so write equal states as
+     * equal bytes. The node also takes a snapshot after each restore. If that has other bytes than the restored one, a
+     * difference is only reported. The node never holds two captures for these purposes at once.
      *
      * @throws UnsupportedOperationException if the state machine does not support snapshots, which is the default
      */

@@ -3,12 +3,14 @@ package io.paxos;
 
 import static io.paxos.Eventually.TIMEOUT;
 import static io.paxos.Eventually.eventually;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.model.Entry;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.testing.TestCluster;
@@ -17,10 +19,17 @@ import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 import io.paxos.typed.Transition;
 import io.paxos.typed.ValueMachine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.File;
 import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -57,6 +66,46 @@ class ContradictedStateTest {
                 })
                 .withQueries((balance, query) -> balance)
                 .perKey(amount -> "ann", query -> "ann");
+    }
+
+    /** A correct state machine. Its snapshot contains the capacity of its map, which a restore changes. */
+    private static final class Cart implements StateMachine {
+        private HashMap<Integer, Integer> items = new HashMap<>();
+
+        @Override
+        public byte[] apply(Entry entry) {
+            items.clear();
+            for (int item = 0; item < entry.command()[0]; item++) {
+                items.put(item, item);
+            }
+            return new byte[0];
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            var bytes = new ByteArrayOutputStream();
+            try (var objects = new ObjectOutputStream(bytes)) {
+                objects.writeObject(items);
+            } catch (IOException impossible) {
+                throw new AssertionError(impossible);
+            }
+            return out -> {
+                out.writeInt(bytes.size());
+                out.write(bytes.toByteArray());
+            };
+        }
+
+        @Override
+        @SuppressWarnings("unchecked")
+        public void restore(DataInput in) throws IOException {
+            byte[] bytes = new byte[in.readInt()];
+            in.readFully(bytes);
+            try (var objects = new ObjectInputStream(new ByteArrayInputStream(bytes))) {
+                items = (HashMap<Integer, Integer>) objects.readObject();
+            } catch (ClassNotFoundException impossible) {
+                throw new IOException(impossible);
+            }
+        }
     }
 
     private static TestCluster<StateMachine> start(StateMachine... machines) {
@@ -126,6 +175,49 @@ class ContradictedStateTest {
 
             cluster.restart(cluster.node(3), () -> till(() -> 10)).awaitReady(TIMEOUT);
             assertEquals(980, balance(cluster.node(3)));
+        }
+    }
+
+    @Test
+    void aNodeWhoseRestoreChangesItsBytesKeepsServingAlsoAfterASecondRestart() throws IOException {
+        try (var cluster = start(new Cart(), new Cart(), new Cart())) {
+            cluster.node(1).submitAndWait(new byte[] {100}, TIMEOUT);
+            for (byte items = 2; items <= 3; items++) {
+                cluster.node(3).submitAndWait(new byte[] {items}, TIMEOUT);
+                cluster.node(3).snapshot().join();
+                PaxosNode restarted = cluster.restart(cluster.node(3), Cart::new);
+                eventually("the files of a second comparison", () -> hasComparedState(cluster.directory(3)));
+                restarted.awaitReady(TIMEOUT);
+                assertFalse(withholds(restarted.health()));
+                deleteComparedStates(cluster.directory(3));
+            }
+        }
+    }
+
+    private static File[] comparedStates(Path directory) {
+        return requireNonNull(directory.toFile().listFiles((_, name) -> name.matches("compared-state-\\d+")));
+    }
+
+    private static boolean hasComparedState(Path directory) {
+        return comparedStates(directory).length > 0;
+    }
+
+    private static void deleteComparedStates(Path directory) throws IOException {
+        for (File file : comparedStates(directory)) {
+            Files.deleteIfExists(file.toPath());
+        }
+    }
+
+    @Test
+    void aRestoredNodeWithAnotherFeeAnswersNothing() {
+        try (var cluster = start(till(() -> 10), till(() -> 10), till(() -> 10))) {
+            deposit(cluster.node(3));
+            cluster.node(3).snapshot().join();
+            cluster.stop(cluster.node(3));
+            deposit(cluster.node(1));
+
+            PaxosNode wrong = cluster.start(3, till(() -> 90), builder -> {});
+            eventually("the finding", () -> withholds(wrong.health()));
         }
     }
 

@@ -757,7 +757,8 @@ public sealed interface Message {
      * @param release the release of the sender's state machine, from 0
      * @param digest the state machine's digest
      * @param results as in {@link StateHashes}
-     * @param encoded hash of the encoded state, if there is no digest
+     * @param encoded hash of the encoded state, if there is no digest, and the sender has no {@linkplain #doubtsBytes
+     *     doubt}
      * @param unordered hash of the same bytes that ignores their order
      * @param savesState whether the order has asked for a file
      * @param costMillis how long the sender has worked for these hashes
@@ -778,6 +779,17 @@ public sealed interface Message {
                 throw new IllegalArgumentException(
                         "comparison answer: release " + release + " and cost " + costMillis + " must not be negative");
             }
+        }
+
+        /** Whether the sender knows that a restore has changed the bytes of some member's state. */
+        public boolean doubtsBytes() {
+            return unordered.isPresent() && encoded.isEmpty();
+        }
+
+        /** Returns an answer that {@link #doubtsBytes}, if this one has hashes of bytes. */
+        public ComparisonAnswer withDoubt() {
+            return new ComparisonAnswer(
+                    slot, release, digest, results, OptionalLong.empty(), unordered, savesState, costMillis);
         }
     }
 

@@ -75,7 +75,21 @@ final class ComparisonMutants {
                         "ComparisonRound",
                         "answers.containsKey(voter) && !serves.test(voter)",
                         "!answers.containsKey(voter) || !serves.test(voter)",
-                        "noMemberTakesOverWhileTheKeeperIsDown"));
+                        "noMemberTakesOverWhileTheKeeperIsDown"),
+                ruling(
+                        "unreachable-keeper",
+                        "a member yields to a voter that is down",
+                        "ComparisonRound",
+                        "serves.and(isRunning)",
+                        "serves",
+                        "anUnreachableVoterDoesNotBecomeTheKeeper"),
+                ruling(
+                        "doubt-not-adopted",
+                        "a second restart removes a correct member",
+                        "StateComparison",
+                        "doubtsBytes ? answer.withDoubt() : answer",
+                        "answer",
+                        "aDoubtAboutTheBytesOutlastsItsMemberAndEndsWhenAllBytesAreEqual"));
     }
 
     private static List<Mutant> ofSchedule() {

@@ -35,7 +35,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Adapts the application's {@link StateMachine} to the driver. */
@@ -50,6 +52,10 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
     private InitialState initial = InitialState.UNKNOWN;
     private long digestFailures;
     private long eventOverflows;
+    private final AtomicInteger openCaptures = new AtomicInteger();
+
+    /** Has observed the input of the last restore, until {@link #writesRestoredBytes} uses it. */
+    private @Nullable RoundTripCheck roundTrip;
 
     /**
      * Returns the adapter for a state in memory, or for a store.
@@ -228,13 +234,31 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
     @Override
     public CapturedState capture(int agreedRelease) {
         Snapshot snapshot = UserFailures.call(SNAPSHOT, () -> machine.snapshot(agreedRelease));
-
-        return new Capture(checkPresent(snapshot, "the state machine's snapshot() returned null"), tasks);
+        var capture = new Capture(
+                checkPresent(snapshot, "the state machine's snapshot() returned null"), tasks, openCaptures);
+        openCaptures.incrementAndGet();
+        return capture;
     }
 
     @Override
     public void restore(DataInput in) throws IOException {
-        UserFailures.run(RESTORE, () -> machine.restore(in));
+        var check = new RoundTripCheck();
+        UserFailures.run(RESTORE, () -> machine.restore(check.observe(in)));
+        roundTrip = check;
+    }
+
+    @Override
+    public boolean writesRestoredBytes(int agreedRelease) {
+        RoundTripCheck check = roundTrip;
+        roundTrip = null;
+        if (check == null || digest().isPresent()) {
+            return true;
+        }
+        try { // A state machine may support only one capture at a time.
+            return openCaptures.get() == 0 && hasHeapForSnapshot() && check.isPassedBy(capture(agreedRelease));
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError notWritten) {
+            return false; // The next regular snapshot reports the cause.
+        }
     }
 
     @Override
@@ -248,12 +272,16 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
 
     @Override
     public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
-        Optional<Runnable> prepared = UserFailures.call(RESTORE, () -> machine.prepareRestore(in));
+        var check = new RoundTripCheck();
+        Optional<Runnable> prepared = UserFailures.call(RESTORE, () -> machine.prepareRestore(check.observe(in)));
         return Objects.requireNonNull(prepared, "prepareRestore() returned null")
-                .map(replace -> () -> UserFailures.run(RESTORE, replace::run));
+                .map(replace -> () -> {
+                    UserFailures.run(RESTORE, replace::run);
+                    roundTrip = check;
+                });
     }
 
-    private record Capture(Snapshot snapshot, TaskHealth tasks) implements CapturedState {
+    private record Capture(Snapshot snapshot, TaskHealth tasks, AtomicInteger openCaptures) implements CapturedState {
         @Override
         public void writeTo(DataOutput out) throws IOException {
             UserFailures.run(SNAPSHOT, () -> snapshot.writeTo(out));
@@ -270,6 +298,8 @@ public sealed class StateMachineAdapter implements Application permits DiskMachi
                         "{}.releaseCapture() failed. The node continues",
                         snapshot.getClass().getName(),
                         thrown);
+            } finally {
+                openCaptures.decrementAndGet();
             }
         }
     }

@@ -80,6 +80,14 @@ public interface Application {
         throw new UnsupportedOperationException("this application takes no snapshots");
     }
 
+    /**
+     * Returns false if the state that was just restored has no digest, and may write other bytes than it was read from.
+     * Their order does not count. The call can take as long as a snapshot.
+     */
+    default boolean writesRestoredBytes(int agreedRelease) {
+        return true;
+    }
+
     /** Returns to the state before the first command, after a failure. Returns false if that needs a restart. */
     default boolean restoreInitial() throws IOException {
         return false;

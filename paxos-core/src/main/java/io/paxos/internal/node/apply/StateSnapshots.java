@@ -33,6 +33,7 @@ public final class StateSnapshots {
     private final long ownBoot;
     private final int release;
     private final boolean isWitness;
+    private boolean hasChangedBytes;
 
     /** Takes the applier's parts, so these must exist already. */
     StateSnapshots(LogApplier log) {
@@ -119,10 +120,18 @@ public final class StateSnapshots {
             integrity.beginChange();
             state.load(decodeTables(table, true), slotTimeMillis);
             replaceState.run();
+            hasChangedBytes = !isWitness && !application.writesRestoredBytes(state.tables().agreedRelease);
             continueAfter(id.slot(), snapshotChain);
             attached.reportAll();
         }
         return installResult(id, older);
+    }
+
+    /** Returns true once after a restore that may have changed the bytes of the state. */
+    public boolean takeChangeOfBytes() {
+        boolean hasChanged = hasChangedBytes;
+        hasChangedBytes = false;
+        return hasChanged;
     }
 
     private ReplicatedTables decodeTables(byte[] encoded, boolean withMembers) throws IOException {

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * only captures the state, and the snapshot thread encodes it. The driver starts one task at a time.
  *
  * <p>A state is encoded only if it has no digest, and has changed since the last time. After a failure, the answer
- * lacks the hash of the encoded state, and the node continues.
+ * lacks the hash of the encoded state, and the node continues. If a restore has changed the bytes, the next answer
+ * with that hash {@linkplain ComparisonAnswer#doubtsBytes doubts them}.
  */
 final class StateHasher {
     private static final int BUFFER_BYTES = 64 << 10;
@@ -39,6 +40,7 @@ final class StateHasher {
     private final ReportInbox inbox;
     private final LongSupplier clockMillis;
     private volatile @Nullable Encoding last;
+    private volatile boolean owesDoubt;
 
     StateHasher(
             LogApplier log, Storage directory, SnapshotTasks.Owner owner, ReportInbox inbox, LongSupplier clockMillis) {
@@ -57,6 +59,9 @@ final class StateHasher {
             return;
         }
         long startMillis = clockMillis.getAsLong();
+        if (log.snapshots().takeChangeOfBytes()) {
+            owesDoubt = true;
+        }
         OptionalLong digest = log.application().digest();
         ResultsHash results = log.resultsHash();
         boolean omitsResults = digest.isPresent() || results.isInherited();
@@ -139,6 +144,10 @@ final class StateHasher {
                 encoding == null ? OptionalLong.empty() : OptionalLong.of(encoding.unorderedHash),
                 known.task.savesState(),
                 (int) Math.max(0, Math.min(costMillis, Integer.MAX_VALUE)));
-        inbox.put(driver -> driver.comparison().onHashed(answer));
+        ComparisonAnswer reported = owesDoubt ? answer.withDoubt() : answer;
+        if (reported.doubtsBytes()) {
+            owesDoubt = false;
+        }
+        inbox.put(driver -> driver.comparison().onHashed(reported));
     }
 }

@@ -195,6 +195,74 @@ class WithheldStateTest {
     }
 
     @Test
+    void anOutvotedMemberServesAgainOnceAllVotersShowThatNoMajorityExists() throws IOException {
+        start("a", "a", "b");
+        write(2_000);
+        cluster.down.add(2);
+        cluster.run(3_000);
+        setState(cluster.node(2), "c");
+        write(PAUSE);
+        assertEquals(ServiceState.WITHHELD, cluster.node(3).driver.serviceState());
+
+        cluster.down.clear();
+        cluster.run(PAUSE);
+        assertServices("SERVING SERVING SERVING");
+        assertEquals(List.of(), markersOf(3));
+    }
+
+    @Test
+    void ifAllResultsDifferTheFirstVoterKeepsServing() {
+        cluster.node(2).machine = command -> new byte[] {2};
+        cluster.node(3).machine = command -> new byte[] {3};
+        start("a", "b", "c");
+        write(3_000);
+        assertServices("SERVING WITHHELD WITHHELD");
+        write(PAUSE);
+        assertServices("SERVING WITHHELD WITHHELD");
+    }
+
+    @Test
+    void aDoubtAboutTheBytesOutlastsItsMemberAndEndsWhenAllBytesAreEqual() {
+        start("a", "a", "a");
+        write(2_000);
+        setState(cluster.node(3), "b");
+        cluster.lost = sent -> {
+            if (sent.frame().message() instanceof Message.ComparisonAnswer answer
+                    && sent.frame().sender().node().number() == 3) {
+                cluster.node(sent.to().number()).driver.comparison().onAnswer(new NodeId(3), answer.withDoubt(), false);
+            }
+            return sent.frame().message() instanceof Message.ComparisonAnswer;
+        };
+        write(PAUSE);
+        cluster.lost = sent -> false;
+        prepare(cluster.restart(3, 2), "b");
+        cluster.run(3_000);
+        write(PAUSE);
+        assertServices("SERVING SERVING SERVING");
+
+        setState(cluster.node(3), "a");
+        write(PAUSE + 1_000);
+        setState(cluster.node(3), "b");
+        write(PAUSE + 1_000);
+        assertServices("SERVING SERVING WITHHELD");
+    }
+
+    @Test
+    void anUnreachableVoterDoesNotBecomeTheKeeper() {
+        start("1", "2", "3");
+        cluster.lost = sent -> { // n1 fails right after its answer.
+            if (sent.frame().message() instanceof Message.ComparisonAnswer
+                    && sent.frame().sender().node().number() == 1) {
+                cluster.node(sent.to().number()).reachable = other -> other.number() != 1;
+            }
+            return false;
+        };
+        write(PAUSE);
+        assertEquals(ServiceState.SERVING, cluster.node(2).driver.serviceState());
+        assertTrue(cluster.node(3).driver.status().comparison().toString().contains("n2 keeps serving"));
+    }
+
+    @Test
     void ifAllDigestsDifferTheFirstVoterKeepsServing() throws IOException {
         start("1", "2", "3");
         write(3_000);
@@ -293,12 +361,11 @@ class WithheldStateTest {
     void aRestartOfAnyMemberKeepsTheFindingUntilTheStatesAgree() {
         start("a", "a", "b");
         write(2_000);
-        prepare(cluster.restart(1, 2), "c");
+        prepare(cluster.restart(1, 2), "a");
         restartMarked(3, "b");
         cluster.run(PAUSE);
         assertServices("SERVING SERVING WITHHELD");
 
-        setState(cluster.node(1), "a");
         setState(cluster.node(3), "a");
         write(PAUSE + 1_000);
         assertServices("SERVING SERVING SERVING");

@@ -29,8 +29,8 @@ final class ComparisonRound {
         /** The member withholds its state, because a majority agrees on other bytes. */
         record Outvoted(List<NodeId> majority) implements Ruling {}
 
-        /** The member withholds its state, because no majority exists, and the keeper has another digest. */
-        record Yield(NodeId keeper) implements Ruling {}
+        /** The member withholds its state, because no majority exists, and it differs from the keeper. */
+        record Yield(NodeId keeper, Subject subject) implements Ruling {}
     }
 
     private final NodeId self;
@@ -88,7 +88,34 @@ final class ComparisonRound {
         if (agrees(kept)) {
             return new Ruling.Serve();
         }
-        return Subject.DIGEST.differs(own, kept) ? new Ruling.Yield(keeper) : new Ruling.Undecided();
+        for (Subject subject : List.of(Subject.DIGEST, Subject.RESULTS)) {
+            if (isJudged(subject) && subject.differs(own, kept)) {
+                return new Ruling.Yield(keeper, subject);
+            }
+        }
+        return bytesDecideNothing() ? new Ruling.Serve() : new Ruling.Undecided();
+    }
+
+    /** Whether all voters have stated their bytes, and no majority of them counts against this member. */
+    private boolean bytesDecideNothing() {
+        return comparable.size() == voters.size()
+                && comparable.values().stream().allMatch(answer -> Subject.BYTES.isInBoth(own, answer))
+                && majorityAgainst(Subject.BYTES).isEmpty();
+    }
+
+    /** Whether a member of this release, voter or not, doubts the bytes. */
+    boolean hasDoubt() {
+        return answers.values().stream().anyMatch(answer -> answer.release() == own.release() && answer.doubtsBytes());
+    }
+
+    /** Whether all these members have this one's release, and its bytes in some order. */
+    boolean hasEqualBytes(List<NodeId> members) {
+        return members.stream()
+                .map(answers::get)
+                .allMatch(answer -> answer != null
+                        && answer.release() == own.release()
+                        && own.unordered().isPresent()
+                        && answer.unordered().equals(own.unordered()));
     }
 
     /** Whether a majority agrees with this member. */
@@ -102,7 +129,12 @@ final class ComparisonRound {
     }
 
     private boolean isJudged(Subject subject) {
-        return subject != Subject.RESULTS || ComparisonRule.judgesResults(own.release());
+        return switch (subject) {
+            case DIGEST -> true;
+            case RESULTS -> ComparisonRule.judgesResults(own.release());
+            case BYTES -> !hasDoubt();
+            case ORDER -> false;
+        };
     }
 
     private List<NodeId> majorityAgainst(Subject subject) {

@@ -13,14 +13,19 @@ import java.util.function.Predicate;
  *   finding                                           this member
  *   a majority has another log or digest              stops
  *   a majority has other results                      stops if the release is above 0, otherwise reports
- *   a majority has other bytes, in any order          withholds its state
+ *   a majority has other bytes, in any order          withholds its state, unless a member doubts the bytes
  *   digests differ, and no majority exists            withholds its state, unless it equals that of the keeper
- *   anything else differs                             reports
+ *   results differ, and no majority exists            likewise if the release is above 0
+ *   anything else differs                             reports, and serves once all voters have answered
  * </pre>
  *
  * <p>A member that <em>withholds</em> its state votes and applies the log, but answers nothing from that state. Bytes
  * stop no member, because equal states can have different bytes. The <em>keeper</em> is the serving voter with the
  * lowest id. So each member yields only to one that serves, and no comparison removes the last serving member.
+ *
+ * <p>A member <em>doubts</em> the bytes if its restored state writes other bytes than its snapshot had. The other
+ * members adopt the doubt, until all have equal bytes. Otherwise A could restart again from its own next snapshot, or
+ * pass it to a new member. That restore changes nothing, but the bytes still differ from those of B and C.
  */
 final class ComparisonRule {
 

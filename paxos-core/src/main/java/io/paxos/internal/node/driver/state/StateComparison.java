@@ -85,6 +85,9 @@ public final class StateComparison {
     /** The order whose slot has not been passed to the state machine yet. */
     private @Nullable ComparisonOrder waiting;
 
+    /** Whether this member's answers doubt the bytes. See {@link ComparisonRule}. */
+    private boolean doubtsBytes;
+
     private boolean isHashing;
     private long restoredSlot;
     private long checkMillis = Long.MIN_VALUE;
@@ -287,6 +290,7 @@ public final class StateComparison {
         }
         var round = new ComparisonRound(self.node(), history.current(), answers.at(newest.slot()), standing::serves);
         answers.endDifferences(round::settles);
+        doubtsBytes = (doubtsBytes || round.hasDoubt()) && !round.hasEqualBytes(partners());
         Ruling ruling = round.judge(
                 node -> node.equals(self.node()) || ports.isReachable(node),
                 clock.iterationMillis() < answersEndMillis);
@@ -346,9 +350,10 @@ public final class StateComparison {
             if (own == null || answer.slot() > own.slot()) {
                 answersEndMillis = clock.iterationMillis() + pauseMillis / ANSWER_WAITS_PER_PAUSE;
             }
-            own = answer;
-            send(answer);
-            add(self.node(), answer);
+            ComparisonAnswer stated = doubtsBytes ? answer.withDoubt() : answer;
+            own = stated;
+            send(stated);
+            add(self.node(), stated);
         }
     }
 

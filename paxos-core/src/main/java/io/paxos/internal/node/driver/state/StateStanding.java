@@ -83,7 +83,8 @@ public final class StateStanding {
                 withhold(
                         yielded,
                         workers::markAsDisputed,
-                        "the digests differ at slot " + slot + ", and no majority agrees. " + yielded.keeper()
+                        "the " + (yielded.subject() == StateDifference.Subject.DIGEST ? "digests" : "results")
+                                + " differ at slot " + slot + ", and no majority agrees. " + yielded.keeper()
                                 + " keeps serving");
         }
     }
