@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record FirstStart(boolean mayFormat, boolean needsPermit, Path permitDirectory) {
 
-    /** @param formatIfEmpty the setting, or null if it is not set */
+    /** Applies the table above. {@code formatIfEmpty} is null if it is not set. */
     public static FirstStart of(@Nullable Boolean formatIfEmpty, Transport transport, NodeId self, Path directory) {
         boolean isOnNetwork = !TransportExtensions.of(transport).isOnLoopback(self);
         return formatIfEmpty == null
