@@ -37,12 +37,13 @@ class ModifiedStateInClustersTest {
     private static final String MODIFIES = SKIPPED + "java.lang.IllegalStateException: " + StepCheck.MODIFIES_INPUT;
 
     /**
-     * The nodes get machines that the test cluster does not know, so that they behave as in production. The interval
-     * turns early snapshots off, because a modification can enter the snapshot of a large state.
+     * The nodes get machines that the test cluster does not know, so that they behave as in production. They take no
+     * snapshot by themselves, because a modification can enter that of a large state. So they also compare no bytes,
+     * which differ on purpose in some tests.
      */
     private static TestCluster<StateMachine> production(Supplier<StateMachine> machines) {
         return TestCluster.builder(machines)
-                .configure(node -> node.stateMachine(machines.get()).snapshotEveryBytes(1L << 30))
+                .configure(node -> node.stateMachine(machines.get()).snapshotEveryBytes(0))
                 .start();
     }
 

@@ -468,18 +468,18 @@ enum MessageKind {
                     in.getHash(),
                     in.getBoolean(),
                     in.getInt())),
-    WITHHELD_ANSWER(
-            180,
-            8,
-            Message.WithheldAnswer.class,
-            (m, out) -> COMPARISON_ANSWER.write(m.answer(), out),
-            in -> new Message.WithheldAnswer((Message.ComparisonAnswer) COMPARISON_ANSWER.read(in))),
     DECLARATION(
             172,
             7,
             Message.Declaration.class,
             (m, out) -> out.putNodes(m.voters()).putNodes(m.heardVoters()).putBoolean(m.hasVoted()),
-            in -> new Message.Declaration(in.getNodes(), in.getNodes(), in.getBoolean()));
+            in -> new Message.Declaration(in.getNodes(), in.getNodes(), in.getBoolean())),
+    WITHHELD_ANSWER(
+            180,
+            8,
+            Message.WithheldAnswer.class,
+            (m, out) -> COMPARISON_ANSWER.write(m.answer(), out),
+            in -> new Message.WithheldAnswer((Message.ComparisonAnswer) COMPARISON_ANSWER.read(in)));
 
     private static final MessageKind[] ALL = values();
 

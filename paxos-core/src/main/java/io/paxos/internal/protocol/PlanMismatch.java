@@ -23,7 +23,7 @@ public final class PlanMismatch {
     /** Returns the text for an empty node whose cluster is not created, for the given reason. */
     public static String awaitsCreation(String obstacle, List<NodeId> awaited, StartMode mode) {
         return "belongs to no cluster yet. " + obstacle
-                + (awaited.isEmpty() ? "" : ". It also waits for " + awaited + ". " + adviceWhileFounding(mode));
+                + (awaited.isEmpty() ? "" : ". The creation needs " + awaited + ". " + adviceWhileFounding(mode));
     }
 
     /** Returns the text for an empty node with automatic joins, which no cluster has accepted yet. */

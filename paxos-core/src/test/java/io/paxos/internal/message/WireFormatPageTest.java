@@ -50,6 +50,7 @@ class WireFormatPageTest {
             Map.entry("position", 12),
             Map.entry("skip", 24),
             Map.entry("memberState", 14),
+            Map.entry("comparisonAnswer", 53),
             Map.entry("value", 8)));
 
     @Test

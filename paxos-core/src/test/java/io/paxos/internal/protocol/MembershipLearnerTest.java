@@ -46,6 +46,8 @@ import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.protocol.ReplicaStatus.Role;
 import io.paxos.model.FoundingId;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -96,17 +98,24 @@ class MembershipLearnerTest {
 
     /** A, B and C found the cluster without contacting D. The founding lists D by its node id. */
     @Test
-    void theFoundingWaitsForNoLearner() {
+    void theFoundingWaitsForASilentLearnerOnlyBriefly() {
         Stepper a = new Stepper(fresh(A).state(), PLAN, ProtocolLimits.DEFAULT, Stepper.SEED);
         wanted().afterWrites(B, new Message.FoundingGreeting(FoundingId.NONE, PLAN.checksum()))
                 .afterWrites(C, new Message.FoundingGreeting(FoundingId.NONE, PLAN.checksum()))
                 .of(a.at(0));
         a.hear(B, new Message.FoundingGreeting(FoundingId.NONE, PLAN.checksum()));
+        var greeting = new Message.FoundingGreeting(FoundingId.NONE, PLAN.checksum());
+        wanted().of(a.hear(C, greeting));
+        a.hear(new MemberId(new NodeId(4), C.incarnation()), new Message.FollowRequest(FoundingId.NONE));
+        wanted().of(a.hear(C, greeting));
+
         wanted().write(new DurableRecord.FoundingAdopted(OURS))
+                .afterWrites(B, greeting)
+                .afterWrites(C, greeting)
                 .afterWrites(B, new Message.FoundingOffer(OURS))
                 .afterWrites(C, new Message.FoundingOffer(OURS))
                 .afterWrites(A, new Message.FoundingAdopted(FOUNDING))
-                .of(a.hear(C, new Message.FoundingGreeting(FoundingId.NONE, PLAN.checksum())));
+                .of(a.at(Timing.DEFAULT.foundingWaitMillis()));
     }
 
     @Test

@@ -112,6 +112,11 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
         if (Files.isDirectory(source)) {
             return "Unless the old cluster had commit time, " + continued;
         }
+        if (headerOfBackup()
+                .filter(header -> header.chain() == SnapshotMeta.PLAIN_LOG_CHAIN)
+                .isPresent()) {
+            return "The new log contains the entries of the backup, at new positions.";
+        }
         long dateMillis = headerOfBackup().map(SnapshotMeta::backupEpochMillis).orElse(0L);
         return dateMillis == 0
                 ? "The source has no date, so " + continued

@@ -10,6 +10,7 @@ import io.paxos.NodeListener;
 import io.paxos.NodeStartException;
 import io.paxos.PaxosNode;
 import io.paxos.model.NodeId;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -83,6 +84,9 @@ class CopiedDirectoryTest {
     @Test
     void theCopyWithTheHigherBootWinsAndTheOlderOneStops() throws IOException {
         PaxosNode older = started.get(2);
+        File age =
+                directory.resolve("n3").resolve("age").toFile(); // A copy without the last age would be the older one.
+        until("the age is stable", () -> age.exists() && System.currentTimeMillis() - age.lastModified() > 1_500);
         copy("n3", "copy");
         PaxosNode copy = start(3, ports.get(3), "copy");
 

@@ -68,6 +68,7 @@ class NewClusterTest {
         awaitReason(first.get(0), "run `touch " + permit + "` on n1");
         awaitReason(first.get(2), "run `touch found` in the data directory of n1");
         Files.createFile(nodes.directory(2).resolve("found"));
+        awaitReason(first.get(1), "The file `found` has no effect here");
         assertCreatesNothing(first.get(0));
 
         Files.createFile(permit);

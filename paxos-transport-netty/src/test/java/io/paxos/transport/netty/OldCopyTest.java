@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -92,6 +93,29 @@ class OldCopyTest {
         start(2, role, Files.move(nodes.directory(2), home.resolve("moved")));
         start(1, role, nodes.directory(1));
         running.values().forEach(server -> server.awaitReady(TIMEOUT));
+        assertEquals(1, write().length);
+    }
+
+    /** The copy is from the last process, so its start gets the boot number that the original needs next. */
+    @Test
+    void aRefusedCopyLeavesTheOriginalItsBootNumber() throws IOException {
+        Role role = Role.FOLLOWER;
+        SocketNodes.ALL.forEach(number -> start(number, role, nodes.directory(number)));
+        running.values().forEach(server -> server.awaitReady(TIMEOUT));
+        for (int round = 0; round < 2; round++) {
+            writeUntilTheFileChanges(ageFile(2, role));
+            writeUntilTheFileChanges(ageFile(3, role));
+        }
+        running.remove(1).close();
+        running.get(2).close();
+        copy(nodes.directory(2), home.resolve("snapshot"));
+        Files.delete(home.resolve("snapshot").resolve("age")); // as before the first vote
+
+        PaxosServer copy = start(2, role, home.resolve("snapshot"));
+        until("the copy has stopped", () -> !copy.health().isLive());
+        copy.close();
+
+        start(2, role, nodes.directory(2)).awaitReady(TIMEOUT);
         assertEquals(1, write().length);
     }
 

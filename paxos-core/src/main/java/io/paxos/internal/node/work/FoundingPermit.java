@@ -26,8 +26,13 @@ public record FoundingPermit(Storage directory, String path, boolean isNeeded) {
     @Nullable
     String missingStep(NodeId self, NodeId founder) throws IOException {
         boolean isFounder = self.equals(founder);
-        if (!isNeeded || (isFounder && directory.status(FILE) != null)) {
+        if (!isNeeded) {
             return null;
+        }
+        if (directory.status(FILE) != null) {
+            return isFounder
+                    ? null
+                    : "The file `found` has no effect here: create it in the data directory of " + founder;
         }
         return "If the cluster has run before, mount its disks. To create a new, empty cluster, run `touch "
                 + (isFounder ? quoted(path + "/" + FILE) + "` on " : FILE + "` in the data directory of ")

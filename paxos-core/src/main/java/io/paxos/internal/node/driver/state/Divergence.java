@@ -15,9 +15,9 @@ import io.paxos.model.MemberId;
  */
 public record Divergence(Subject subject, long slot, long ownHash, MemberId member, long otherHash) {
 
-    /** The one repair of a state. With the same release, the faulty members would outvote a corrected one. */
-    static final String REPAIR = "To repair it, correct the code, raise its release(), and restart all nodes with that"
-            + " build and equal settings, a stopped one first. Then replace the state of each node that does not"
+    /** The repair of a state. With the same release, the faulty members would outvote a corrected one. */
+    static final String REPAIR = "If a setting differs, correct it, and restart that node. Otherwise correct the code,"
+            + " raise its release(), and restart all nodes, a stopped one first. Then replace the state of each node that does not"
             + " serve: docs/one-log/operations.md#repair-the-nodes";
 
     /** The values that members compare, the most serious first. */

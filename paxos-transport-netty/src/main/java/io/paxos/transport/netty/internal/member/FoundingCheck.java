@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FoundingCheck {
 
+    private static final String KEEP_DATA =
+            " If nodes without their disks have created one of the clusters, stop those, and mount their disks";
+
     private record Reached(MemberId member, FoundingId founding) {}
 
     private record Stranger(String text, long nanos) {}
@@ -68,7 +71,7 @@ public final class FoundingCheck {
             remember(
                     sender,
                     sender + " at " + remote + " belongs to another cluster of this name, with the founding "
-                            + theirs.founding() + ". It is refused; correct its list of peers");
+                            + theirs.founding() + ". It is refused; correct its list of peers." + KEEP_DATA);
             return new Refusal(
                     Reason.OTHER_FOUNDING, "its founding is " + theirs.founding() + ", and not " + own.founding());
         }
@@ -102,7 +105,7 @@ public final class FoundingCheck {
             remember(
                     peer,
                     "a node of another cluster of this name uses the address " + remote + " of " + peer + ". Start "
-                            + peer + " elsewhere, or correct the list of peers");
+                            + peer + " elsewhere, or correct the list of peers." + KEEP_DATA);
         }
     }
 

@@ -108,6 +108,7 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     private final BacklogDetector backlog = new BacklogDetector();
 
     private volatile boolean active;
+    private volatile boolean isTentative;
     private volatile ConnectionSecurity security = ConnectionSecurity.NOT_CONNECTED;
 
     InboundConnection(TransportContext local, PeerListener listener) {
@@ -139,6 +140,11 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     @Override
     public boolean hasBacklog() {
         return active && backlog.hasBacklog(System.nanoTime());
+    }
+
+    @Override
+    public boolean isTentative() {
+        return isTentative;
     }
 
     @Override
@@ -223,6 +229,9 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         } else if (state == State.UNIDENTIFIED) {
             decodeHello(ctx, in);
         } else {
+            if (isTentative) {
+                isTentative = false;
+            }
             decodeFrame(ctx, in);
         }
     }
@@ -269,6 +278,8 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         if (refusesFounding(ctx, hello)) {
             return;
         }
+        DirectoryAge seen = local.ages() == null ? null : local.ages().lastSeenOf(hello.self());
+        isTentative = seen != null;
         ControlFrame.Refusal refusal = local.registry().admit(hello, this);
         if (refusal != null && refusal.isExpectedBy(hello.announcement())) {
             if (local.registry().noteJoiner(claimed)) {
@@ -286,7 +297,6 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
         state = State.IDENTIFIED;
         local.metrics().connectionsAccepted.increment();
         LOG.debug("{}: {} is connected from {}", local.nodeName(), hello, remote);
-        DirectoryAge seen = local.ages() == null ? null : local.ages().lastSeenOf(hello.self());
         var welcome = new ControlFrame.Welcome(local.greetingFor(claimed), seen);
         ctx.writeAndFlush(Unpooled.wrappedBuffer(ControlCodec.encode(welcome)));
         listener.onPeerConnected(hello, ctx.channel().remoteAddress());

@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * another incarnation of the node        admitted only if it is a voter, or the previous connection is not alive
  * </pre>
  *
+ * <p>A process that must still check the age of its directory may be an old copy, which then sends nothing. It must not
+ * use up a boot number of the original. So its entry is <em>tentative</em>: it refuses no other process, and ends with
+ * the connection.
+ *
  * <p>A node that the {@link PeerDirectory} does not know is admitted only if it reports that its own log lists it as a
  * member. Suppose that A was down while D replaced B. A does not know D, but D may be the only node from which A can
  * learn of the change. An unknown node has an entry only while it is connected.
@@ -52,6 +56,11 @@ public final class PeerRegistry {
             return false;
         }
 
+        /** Returns whether the peer was asked to check the age of its directory, and has sent nothing since. */
+        default boolean isTentative() {
+            return false;
+        }
+
         /** Returns the remote address for log and error messages. */
         String remote();
 
@@ -60,12 +69,24 @@ public final class PeerRegistry {
         void displace();
     }
 
+    /** @param before the node's last entry that was not tentative, without its connection */
     private record Registration(
             MemberId member,
             long boot,
             long run,
             String remote,
-            @Nullable AdmittedConnection connection) {
+            @Nullable AdmittedConnection connection,
+            @Nullable Registration before) {
+
+        boolean isTentative() {
+            return connection != null && connection.isTentative();
+        }
+
+        /** Returns what remains when the connection has closed. */
+        @Nullable
+        Registration closed() {
+            return isTentative() ? before : new Registration(member, boot, run, remote, null, null);
+        }
 
         boolean isAlive() {
             return connection != null && connection.isAlive();
@@ -103,8 +124,10 @@ public final class PeerRegistry {
             if (refusal != null) {
                 return refusal;
             }
+            Registration before = old == null ? null : old.closed();
             registrations.put(
-                    node, new Registration(hello.self(), hello.boot(), hello.run(), newcomer.remote(), newcomer));
+                    node,
+                    new Registration(hello.self(), hello.boot(), hello.run(), newcomer.remote(), newcomer, before));
         }
         if (old != null && old.connection() != null) {
             old.connection().displace();
@@ -136,11 +159,7 @@ public final class PeerRegistry {
     /** Records that the connection closed. The peer's identity stays registered. */
     @SuppressWarnings("ReferenceEquality") // A connection is its identity.
     synchronized void onConnectionClosed(NodeId node, AdmittedConnection connection) {
-        registrations.computeIfPresent(
-                node,
-                (_, known) -> known.connection() == connection
-                        ? new Registration(known.member(), known.boot(), known.run(), known.remote(), null)
-                        : known);
+        registrations.computeIfPresent(node, (_, known) -> known.connection() == connection ? known.closed() : known);
     }
 
     /** Removes the entries of unknown nodes that are not connected. */
@@ -258,7 +277,8 @@ public final class PeerRegistry {
                                     + hello.self().node())
                     : null;
         }
-        return refusalIfCopy(hello, from, known);
+        Registration proven = known.isTentative() ? known.before() : known;
+        return proven == null || !proven.member().equals(hello.self()) ? null : refusalIfCopy(hello, from, proven);
     }
 
     private static @Nullable Refusal refusalIfCopy(HandshakeInfo theirs, String from, Registration known) {

@@ -78,7 +78,8 @@ public class FoundingCheckTest {
         var _ = answerTo(2, STAGING);
         assertEquals(
                 List.of("n2 at 10.0.0.2 belongs to another cluster of this name, with the founding "
-                        + STAGING.founding() + ". It is refused; correct its list of peers"),
+                        + STAGING.founding() + ". It is refused; correct its list of peers. If nodes without their"
+                        + " disks have created one of the clusters, stop those, and mount their disks"),
                 check.problems());
 
         nanos.addAndGet(Duration.ofSeconds(7).toNanos());
