@@ -54,7 +54,7 @@ class FrameFormatTest {
                 List.of(
                         1, 2, 3, 4, 5, 6, 7, 16, 17, 32, 33, 48, 49, 50, 64, 65, 66, 67, 80, 81, 82, 83, 84, 85, 90, 91,
                         92, 93, 94, 96, 97, 98, 105, 112, 120, 121, 122, 123, 124, 130, 131, 132, 133, 134, 140, 141,
-                        142, 143, 144, 145, 160, 161, 167, 168, 169, 170, 171, 180, 172),
+                        142, 143, 144, 145, 160, 161, 167, 168, 169, 170, 171, 172, 180),
                 Stream.of(MessageKind.values()).map(MessageKind::code).toList());
         assertEquals(1, MessageKind.codeOf(RefusalReason.NO_LEADER));
         assertEquals(2, MessageKind.codeOf(RefusalReason.OVERLOADED));

@@ -156,8 +156,8 @@ final class SampleFrames {
                 new Message.FailedAt(new Position(97, 98)),
                 new Message.ComparisonOrder(90, true),
                 comparisonAnswer(),
-                new Message.WithheldAnswer(comparisonAnswer()),
-                new Message.Declaration(List.of(new NodeId(1), new NodeId(4)), List.of(new NodeId(2)), true));
+                new Message.Declaration(List.of(new NodeId(1), new NodeId(4)), List.of(new NodeId(2)), true),
+                new Message.WithheldAnswer(comparisonAnswer()));
     }
 
     private static Message.ComparisonAnswer comparisonAnswer() {
