@@ -201,6 +201,66 @@ class LogClientTest {
         assertEquals(List.of(6L, 7L), List.of(before.join().slot(), after.join().slot()));
     }
 
+    /** Lets the only node confirm the sequences up to 2, and reconnects to it. */
+    private SessionId reconnectAfterACommand() {
+        openNextNode(false);
+        submit();
+        SessionId session = links.getFirst().attached.getFirst();
+        report(session, 2, 0);
+        var result = new SessionResult(2, SessionResult.Status.APPLIED, new Position(10, 0), BYTES);
+        client.onMessage(0, new ClientMessage.Results(session, List.of(result)));
+        client.onClosed(0);
+        client.onOpened(0);
+        flush();
+        return session;
+    }
+
+    private void report(SessionId session, long due, long agreedMillis) {
+        client.onMessage(0, new ClientMessage.Attached(session, due, agreedMillis));
+        flush();
+    }
+
+    @Test
+    void aNodeThatShowsTheLastCommandServesLocalReadsWithoutALeader() {
+        SessionId session = reconnectAfterACommand();
+        assertEquals(ReadLevel.LINEARIZABLE, reads.remove().request.level(), "the probe, which gets no answer");
+        var local = read(ReadLevel.LOCAL);
+        assertEquals(List.of(), List.copyOf(reads));
+
+        report(session, 3, 0);
+
+        answer(ReadLevel.LOCAL, 10);
+        assertEquals(10, local.join().slot());
+    }
+
+    @Test
+    void aReportThatIsOlderThanTheProbeProvesNoLoss() {
+        SessionId session = reconnectAfterACommand();
+        var local = read(ReadLevel.LOCAL);
+        answer(ReadLevel.LINEARIZABLE, 12);
+        report(session, 2, 0);
+        assertEquals(List.of(), List.copyOf(reads));
+
+        report(session, 3, 0);
+
+        answer(ReadLevel.LOCAL, 12);
+        assertEquals(12, local.join().slot());
+    }
+
+    @Test
+    void aSessionThatMayHaveExpiredProvesNoLoss() {
+        SessionId session = reconnectAfterACommand();
+        long expiredMillis = Duration.ofMinutes(2).toMillis() + 1;
+        var local = read(ReadLevel.LOCAL);
+        report(session, 1, expiredMillis);
+        answer(ReadLevel.LINEARIZABLE, 12);
+
+        report(session, 1, expiredMillis);
+
+        answer(ReadLevel.LOCAL, 12);
+        assertEquals(12, local.join().slot());
+    }
+
     @Test
     void aReadIsComparedWithWhatWasSeenWhenItBegan() {
         openNextNode(false);

@@ -47,6 +47,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client keeps running, while the volume of its only node or host is replaced. */
 @Tag("slow")
@@ -165,6 +167,34 @@ class LostHistoryTest {
         until("the reason", () -> client.execute(ONE, SHORT).join().toString().contains(reason));
         assertEquals(
                 31, numberOf(rewound.query(ReadLevel.LINEARIZABLE, ONE).join().value()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noReadSucceedsOnARefilledLogThatLacksTheLastCommand(boolean hasSession) throws Exception {
+        connect(builder -> {});
+        serve(startNode("shop", "data"));
+        long before = hasSession ? increment(client) : 0;
+        stopNode();
+        copy(root.resolve("data"), root.resolve("snapshot"));
+        serve(startNode("shop", "data"));
+        increment(client);
+        increment(client);
+        Watch watch = client.watch(ONE, result -> {});
+
+        PaxosNode rewound = startNode("shop", "snapshot");
+        write(rewound, 30);
+        var local = client.query(ReadLevel.LOCAL, ONE);
+        var linearizable = client.query(ReadLevel.LINEARIZABLE, ONE);
+        serve(rewound);
+
+        String reason = LOSS + "its log lacks 2 acknowledged commands";
+        assertFails(local, reason);
+        assertFails(linearizable, reason);
+        assertAllCallsFail(client, watch, reason);
+        serve(startNode("shop", "data"));
+        client.awaitReady(TIMEOUT);
+        assertEquals(before + 3, increment(client));
     }
 
     @Test

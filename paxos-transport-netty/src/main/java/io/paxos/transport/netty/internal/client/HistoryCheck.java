@@ -8,9 +8,8 @@ import io.paxos.internal.node.client.ClientSession;
 import io.paxos.internal.session.SessionResult;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
-import io.paxos.transport.netty.internal.wire.ClientMessage.Attach;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Attached;
-import io.paxos.transport.netty.internal.wire.ClientMessage.Detach;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Ended;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Results;
@@ -26,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * no command until a <em>probe</em> has reached the {@link SeenSlot}. The probe is a linearizable read that the library
  * answers itself.
  *
- * <p>Other clients may have filled a rewound log up to that slot already. So the probed node must also know the latest
- * command of the client's session, if it knows that session.
+ * <p>The restart or other clients may have filled a rewound log up to that slot already. So a new link is also
+ * <em>unproven</em>, and gets no read or watch until its node shows the {@link SessionEvidence}. A node that cannot
+ * show it may only lag. So the node that has answered the probe decides for all.
  *
  * <p>During a loss, each probed node is also asked for the {@link SessionEvidence}. The slots decide only if that
  * evidence cannot.
@@ -38,24 +38,26 @@ final class HistoryCheck {
     final SeenSlot seen = new SeenSlot();
     private final RewindVerdict verdict = new RewindVerdict();
     private final BitSet unchecked = new BitSet();
+    private final BitSet unproven = new BitSet();
     private final RemoteReads reads;
     private final ClientSession session;
-    private final List<? extends NodeLink> links;
+    private final EvidenceRequests requests;
     private final SessionEvidence evidence;
     private final long timeoutMillis;
 
     private @Nullable PendingRead probe;
     private long nextProbeMillis = Long.MIN_VALUE;
+    private long nextRequestMillis = Long.MIN_VALUE;
 
-    // The session when the last probe began.
+    // The evidence when the last probe began.
     private SessionId probedSession = SessionId.NONE;
     private long probedSequence;
 
-    /** The link that has answered the last probe, until its next {@link Attached}. */
-    private int probedLink = NONE;
-
-    /** The link that was asked for the evidence, until it answers. */
+    /** The link that has answered the last probe, until it answers the request for the evidence. */
     private int askedLink = NONE;
+
+    /** Whether that request is older than the probe's answer, so that the node may have lagged. */
+    private boolean isAskedEarly;
 
     /** The slot with which that link has answered the probe. */
     private long askedSlot;
@@ -63,11 +65,16 @@ final class HistoryCheck {
     /** Whether a new connection has answered a probe that still awaits its verdict. */
     private boolean hasNewConnection;
 
-    HistoryCheck(RemoteReads reads, ClientSession session, List<? extends NodeLink> links, ClientSettings settings) {
+    HistoryCheck(
+            RemoteReads reads,
+            ClientSession session,
+            SessionEvidence evidence,
+            List<? extends NodeLink> links,
+            ClientSettings settings) {
         this.reads = reads;
         this.session = session;
-        this.links = links;
-        this.evidence = new SessionEvidence(settings.sessionSettings().sessionTimeoutMillis());
+        this.requests = new EvidenceRequests(links);
+        this.evidence = evidence;
         this.timeoutMillis = settings.timeoutMillis();
     }
 
@@ -78,7 +85,27 @@ final class HistoryCheck {
     }
 
     boolean isChecked(int link) {
-        return !unchecked.get(link);
+        return !unchecked.get(link) && isProven(link);
+    }
+
+    boolean isProven(int link) {
+        return !unproven.get(link);
+    }
+
+    boolean hasUnprovenLink() {
+        return !unproven.isEmpty();
+    }
+
+    /** Asks the unproven links for the evidence, which needs no leader. Repeats that after a pause. */
+    void requestEvidence(long nowMillis) {
+        if (evidence.session().equals(SessionId.NONE)) {
+            requests.endAll();
+            askedLink = NONE;
+            unproven.clear();
+        } else if (nowMillis >= nextRequestMillis) {
+            nextRequestMillis = nowMillis + RewindVerdict.PAUSE_MILLIS;
+            unproven.stream().forEach(link -> requests.ask(link, evidence.session()));
+        }
     }
 
     boolean isProbe(PendingRead read) {
@@ -91,43 +118,79 @@ final class HistoryCheck {
             probe = new PendingRead(
                     ReadLevel.LINEARIZABLE, ReleaseQuery.query(), nowMillis + timeoutMillis, new CompletableFuture<>());
             probe.requireSeen(seen);
-            probedSession = session.id();
-            probedSequence = session.firstOpenSequence();
+            probedSession = evidence.session();
+            probedSequence = evidence.sequence();
             reads.offer(probe);
         }
     }
 
-    /**
-     * Takes the final answer to the probe.
-     *
-     * @param hasHome whether the session is at a node. That node may have confirmed it before this answer
-     */
-    void onProbed(PendingRead read, ReadAnswer answer, boolean hasHome, long nowMillis) {
+    /** Takes the final answer to the probe, and the link that has sent it. */
+    void onProbed(PendingRead read, ReadAnswer answer, int link, long nowMillis) {
         probe = null;
-        boolean isAnswered = answer.status() == ReadStatus.ANSWERED;
-        if (isAnswered && loss() != null) {
-            onProbedDuringLoss(read.node(), answer.slot());
-        } else if (isAnswered) {
+        nextProbeMillis = nowMillis + RewindVerdict.PAUSE_MILLIS;
+        if (answer.status() == ReadStatus.THREW) {
+            acceptAllLinks(); // A user whom a group denies this read would otherwise never learn why the commands fail.
+        } else if (answer.status() == ReadStatus.ANSWERED && loss() != null) {
+            onProbedDuringLoss(link, answer.slot());
+        } else if (read.isTooOld(answer)) {
             onAnswer(read, answer);
-            probedLink = hasHome ? NONE : read.node();
-        }
-        // A user whom a group denies this read would otherwise never learn why the commands fail.
-        if (isAnswered || answer.status() == ReadStatus.THREW) {
-            unchecked.clear();
-        }
-        if (!isAnswered || loss() != null) {
-            nextProbeMillis = nowMillis + RewindVerdict.PAUSE_MILLIS;
+            acceptAllLinks();
+        } else if (answer.status() == ReadStatus.ANSWERED) {
+            if (isProven(link) || evidence.session().equals(SessionId.NONE)) {
+                onAnswer(read, answer);
+                onPassed();
+            } else {
+                askedSlot = answer.slot(); // It may belong to a rewound log, so it does not count as seen.
+                askAfterProbe(link);
+            }
         }
     }
 
-    private void onProbedDuringLoss(int link, long slot) {
-        if (evidence.session().equals(SessionId.NONE)) {
-            verdict.onAnswer(slot, unchecked.get(link), seen.slot());
-        } else {
+    private void askAfterProbe(int link) {
+        if (link != askedLink) {
+            isAskedEarly = requests.isOpen(link);
             askedLink = link;
+            requests.ask(link, evidence.session());
+        }
+    }
+
+    private void onPassed() {
+        acceptAllLinks();
+        nextProbeMillis = Long.MIN_VALUE;
+    }
+
+    /** Ends the check. During a loss, the verdict alone keeps the calls from the links. */
+    private void acceptAllLinks() {
+        unchecked.clear();
+        unproven.clear();
+        requests.endAll();
+        askedLink = NONE;
+    }
+
+    private void onProbedDuringLoss(int link, long slot) {
+        boolean isNew = unchecked.get(link);
+        unchecked.clear();
+        if (evidence.session().equals(SessionId.NONE)) {
+            verdict.onAnswer(slot, isNew, seen.slot());
+        } else {
             askedSlot = slot;
-            hasNewConnection |= unchecked.get(link);
-            links.get(link).send(new Attach(evidence.session(), ClientSession.BOOT));
+            hasNewConnection |= isNew;
+            askAfterProbe(link);
+        }
+    }
+
+    /** Takes the report of the node that has answered the probe. */
+    private void decide(Attached attached) {
+        if (!evidence.session().equals(probedSession) || evidence.sequence() != probedSequence) {
+            nextProbeMillis = Long.MIN_VALUE; // The node need not have a command that is newer than the probe.
+        } else if (evidence.isRefutedBy(attached)) {
+            long missing = probedSequence - Math.max(1, attached.due() - 1);
+            String what = missing > 0 ? missing + " acknowledged commands" : "the session";
+            verdict.onLost("its log lacks " + what + " of this client", askedSlot);
+            evidence.onLost(true);
+            acceptAllLinks();
+        } else {
+            onPassed();
         }
     }
 
@@ -140,7 +203,7 @@ final class HistoryCheck {
         } else {
             verdict.onRewoundAnswer(askedSlot);
         }
-        askedLink = NONE;
+        acceptAllLinks();
         hasNewConnection = false;
     }
 
@@ -160,8 +223,8 @@ final class HistoryCheck {
     }
 
     /** Call it before the session gets the message. Ignores the stored results of a log that may be rewound. */
-    void onResults(Results results, long nowMillis) {
-        if (loss() != null) {
+    void onResults(int link, Results results, long nowMillis) {
+        if (loss() != null || requests.isOpen(link, results.session())) {
             return;
         }
         boolean isCurrent = results.session().equals(session.id());
@@ -182,31 +245,54 @@ final class HistoryCheck {
 
     /** Call it before the session gets the message. */
     void onAttached(int link, Attached attached, long nowMillis) {
-        if (loss() != null) {
-            if (link == askedLink && attached.session().equals(evidence.session())) {
-                links.get(link).send(new Detach(attached.session()));
-                onEvidence(attached, nowMillis);
+        if (requests.isOpen(link, attached.session())) {
+            onReport(link, attached, nowMillis);
+        } else if (loss() == null && attached.session().equals(session.id())) {
+            evidence.onConfirmed(attached);
+            if (attached.due() > session.firstOpenSequence()) {
+                seen.onUnplacedWrite(); // The session ends these commands without their positions.
             }
+        }
+    }
+
+    private void onReport(int link, Attached attached, long nowMillis) {
+        requests.end(link);
+        if (loss() == null && evidence.isShownBy(attached)) {
+            unproven.clear(link);
+        }
+        if (link != askedLink) {
             return;
         }
-        if (attached.due() > session.firstOpenSequence()) {
-            seen.onUnplacedWrite(); // The session ends these commands without their positions.
+        askedLink = NONE;
+        if (isAskedEarly && (loss() != null || !isProven(link))) {
+            askAfterProbe(link);
+        } else if (loss() != null) {
+            onEvidence(attached, nowMillis);
+        } else {
+            decide(attached);
         }
-        if (link != probedLink) {
-            return;
-        }
-        probedLink = NONE;
-        boolean isOpenThere = attached.due() > 1;
-        if (attached.session().equals(probedSession) && isOpenThere && attached.due() < probedSequence) {
-            long missing = probedSequence - attached.due();
-            verdict.onLost("its log lacks " + missing + " acknowledged commands of this client", seen.slot());
-            evidence.onLost(true);
+    }
+
+    /** A node refuses the request of a user who may no longer write. That proves no loss. */
+    void onEnded(int link, Ended ended) {
+        if (requests.isOpen(link, ended.session())) {
+            requests.end(link);
+            if (link == askedLink && loss() == null) {
+                onPassed();
+            }
+            askedLink = link == askedLink ? NONE : askedLink;
         }
     }
 
     void onOpened(int link) {
         unchecked.set(link, seen.slot() > 0);
-        probedLink = link == probedLink ? NONE : probedLink;
+        unproven.set(link, !evidence.session().equals(SessionId.NONE));
+        nextRequestMillis = Long.MIN_VALUE;
+    }
+
+    void onClosed(int link) {
+        unproven.clear(link);
+        requests.end(link);
         askedLink = link == askedLink ? NONE : askedLink;
     }
 
@@ -214,6 +300,8 @@ final class HistoryCheck {
     void onLogReplaced() {
         verdict.reset();
         evidence.forget();
+        unproven.clear();
+        requests.endAll();
         askedLink = NONE;
         hasNewConnection = false;
     }

@@ -66,6 +66,9 @@ public final class LogClient implements RemoteReads.Port {
     /** Whether the client avoids all requests to an idle log, which would wake it. */
     private boolean sparesIdleLog;
 
+    /** The link whose answers are being handled. A late answer need not come from the node of the last attempt. */
+    private int answeringLink = NodeSelector.NONE;
+
     private boolean isClosing;
     private ReportedRange reported = ReportedRange.ALL;
     private volatile Optional<NodeId> leader = Optional.empty();
@@ -83,7 +86,8 @@ public final class LogClient implements RemoteReads.Port {
         this.completer = completer;
         this.describeLinks = describeLinks;
         this.selector = new NodeSelector(settings.answerMillis(), ClientSettings::randomBelow);
-        this.router = new SessionRouter(settings, links, selector, describeLinks);
+        var evidence = new SessionEvidence(settings.sessionSettings().sessionTimeoutMillis());
+        this.router = new SessionRouter(settings, links, selector, evidence, describeLinks);
         this.session = router.session;
         this.reads = new RemoteReads(
                 this,
@@ -91,9 +95,9 @@ public final class LogClient implements RemoteReads.Port {
                 settings.answerMillis(),
                 settings.retryMillisMin());
         this.releases = new ReleaseGate(reads);
-        this.history = new HistoryCheck(reads, session, links, settings);
+        this.history = new HistoryCheck(reads, session, evidence, links, settings);
         this.isUsable = link -> loss == null && history.isChecked(link);
-        this.watches = new RemoteWatches(links, selector, completer, history.seen);
+        this.watches = new RemoteWatches(links, selector, completer, history.seen, history::isProven);
         this.logLinks = new LogLinks(links, settings.answerMillis(), () -> denial);
         this.log = new RemoteLog(logLinks, new LogCompleter(limiter, completer, describeLinks));
     }
@@ -219,6 +223,9 @@ public final class LogClient implements RemoteReads.Port {
         failCallsIfLost(denials);
         awaitsCheck = !router.flush(isUsable, nowMillis);
         if (denial == null && denials.ofLoss() == null && needsProbe()) {
+            if (loss == null) {
+                history.requestEvidence(nowMillis);
+            }
             history.probe(nowMillis);
         }
         reads.flush(nowMillis);
@@ -252,7 +259,12 @@ public final class LogClient implements RemoteReads.Port {
     private boolean needsProbe() {
         return watches.takeOldAnswer()
                 || loss != null
-                || (awaitsCheck && (!sparesIdleLog || isBusy() || isClosing || !readyWaiters.isEmpty()));
+                || (awaitsCheck && isInUse())
+                || (history.hasUnprovenLink() && (isInUse() || !watches.isEmpty()));
+    }
+
+    private boolean isInUse() {
+        return !sparesIdleLog || isBusy() || isClosing || !readyWaiters.isEmpty();
     }
 
     private void packReads(int link) {
@@ -345,6 +357,7 @@ public final class LogClient implements RemoteReads.Port {
 
     public void onClosed(int link) {
         selector.onClosed(link);
+        history.onClosed(link);
         reads.closed(link, settings.nowMillis());
         unsentReads.get(link).clear();
         router.onClosed(link);
@@ -357,12 +370,15 @@ public final class LogClient implements RemoteReads.Port {
         long now = settings.nowMillis();
         if (message instanceof ClientMessage.Results results) {
             reported = reported.after(results.results()); // an earlier home relies on it too
-            history.onResults(results, now);
+            history.onResults(link, results, now);
         } else if (message instanceof ClientMessage.Attached attached) {
             history.onAttached(link, attached, now);
+        } else if (message instanceof ClientMessage.Ended ended) {
+            history.onEnded(link, ended);
         }
         switch (message) {
             case ClientMessage.Answers answers -> {
+                answeringLink = link;
                 for (ReadAnswer answer : answers.answers()) {
                     if (RemoteWatches.isForWatch(answer)) {
                         watches.onAnswer(answer, now);
@@ -407,7 +423,7 @@ public final class LogClient implements RemoteReads.Port {
             return;
         }
         if (history.isProbe(read)) {
-            history.onProbed(read, answer, router.hasHome(), settings.nowMillis());
+            history.onProbed(read, answer, answeringLink, settings.nowMillis());
             return;
         }
         limiter.releaseRead();
@@ -424,6 +440,11 @@ public final class LogClient implements RemoteReads.Port {
         } else {
             completer.add(read.withAnswer(PendingRead.NO_SPACE));
         }
+    }
+
+    @Override
+    public boolean mayServe(int node, PendingRead read) {
+        return history.isProven(node) || history.isProbe(read);
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 
 /**
  * Keeps a client's {@linkplain PaxosClient#watch watches} subscribed at one node, their <em>source</em>. The leader is
@@ -50,6 +51,7 @@ final class RemoteWatches {
     private final NodeSelector selector;
     private final FutureCompleter completer;
     private final SeenSlot seen;
+    private final IntPredicate mayServe;
     private final Map<RemoteWatch, WatchState> stateByWatch = new LinkedHashMap<>();
     private final Map<Long, WatchState> stateByRequestId = new HashMap<>();
     private int source = NONE;
@@ -59,7 +61,13 @@ final class RemoteWatches {
     /** Whether a node has answered from an older state since the last {@link #takeOldAnswer}. */
     private boolean hasOldAnswer;
 
-    RemoteWatches(List<? extends NodeLink> links, NodeSelector selector, FutureCompleter completer, SeenSlot seen) {
+    RemoteWatches(
+            List<? extends NodeLink> links,
+            NodeSelector selector,
+            FutureCompleter completer,
+            SeenSlot seen,
+            IntPredicate mayServe) {
+        this.mayServe = mayServe;
         this.seen = seen;
         this.links = links;
         this.selector = selector;
@@ -138,13 +146,14 @@ final class RemoteWatches {
 
     private int chooseSource() {
         int leader = selector.leader();
-        if (leader != NONE) {
+        if (leader != NONE && mayServe.test(leader)) {
             return leader;
         }
         int first = source == NONE || sourceFailed ? source + 1 : source;
         for (int i = 0; i < links.size(); i++) {
             int index = (first + i) % links.size();
             if (links.get(index).isOpen()
+                    && mayServe.test(index)
                     && !links.get(index).isIncoming()
                     && !links.get(index).reportedLeader().node().isNone()) {
                 return index;

@@ -27,12 +27,22 @@ final class SessionEvidence {
     private long sequence;
     private long resultMillis;
 
+    /** The session cannot expire until this agreed time. */
+    private long openUntilAgreedMillis = Long.MIN_VALUE;
+
+    /** The client's newest session. It becomes the evidence with its first result. */
+    private SessionId newest = SessionId.NONE;
+
+    private long newestOpenUntilAgreedMillis = Long.MIN_VALUE;
+    private final long timeoutMillis;
+
     // What the logs have shown during the current loss.
     private boolean wasMissing;
     private boolean wasPresent;
 
     SessionEvidence(long sessionTimeoutMillis) {
         this.openMillis = sessionTimeoutMillis / 2;
+        this.timeoutMillis = sessionTimeoutMillis;
     }
 
     /** Returns the session of the command, or {@link SessionId#NONE} if there is no evidence. */
@@ -40,16 +50,63 @@ final class SessionEvidence {
         return session;
     }
 
+    long sequence() {
+        return sequence;
+    }
+
+    /** Takes a confirmation of the client's current session. The client sends the opening only after the first one. */
+    void onConfirmed(Attached attached) {
+        if (!attached.session().equals(newest)) {
+            newest = attached.session();
+            newestOpenUntilAgreedMillis = attached.agreedTimeMillis() + timeoutMillis;
+        }
+        if (attached.due() > 1) {
+            advance(attached.session(), attached.due() - 1);
+        }
+    }
+
+    /** Records that the client has sent the command that closes its current session. */
+    void onClosing(SessionId id) {
+        newestOpenUntilAgreedMillis = Long.MIN_VALUE;
+        if (id.equals(session)) {
+            openUntilAgreedMillis = Long.MIN_VALUE;
+        }
+    }
+
     /** Takes a result of the client's current session. */
     void onResult(SessionId id, SessionResult result, long nowMillis) {
         switch (result.status()) {
             case APPLIED, RESULT_GONE, DECLINED -> {
-                sequence = id.equals(session) ? Math.max(sequence, result.sequence()) : result.sequence();
-                session = id;
+                advance(id, result.sequence());
                 resultMillis = nowMillis;
             }
             case EXPIRED, KEY_MOVED, COLLISION, REFUSED_TOO_MANY_SESSIONS, REFUSED_OUT_OF_RANGE -> forget();
         }
+    }
+
+    private void advance(SessionId id, long applied) {
+        if (id.equals(session)) {
+            sequence = Math.max(sequence, applied);
+        } else {
+            session = id;
+            sequence = applied;
+            openUntilAgreedMillis = id.equals(newest) ? newestOpenUntilAgreedMillis : Long.MIN_VALUE;
+        }
+    }
+
+    /** Returns whether the node has the command. */
+    boolean isShownBy(Attached attached) {
+        return attached.session().equals(session) && attached.due() > sequence;
+    }
+
+    /**
+     * Returns whether the log of a node that does not lag certainly lacks the command. Only agreed time expires a
+     * session, so the answer depends neither on the client's clock nor on the length of an outage.
+     */
+    boolean isRefutedBy(Attached attached) {
+        return attached.session().equals(session)
+                && attached.due() <= sequence
+                && (attached.due() > 1 || attached.agreedTimeMillis() <= openUntilAgreedMillis);
     }
 
     void forget() {
@@ -73,7 +130,7 @@ final class SessionEvidence {
             return isDecisive ? Finding.OWN_HISTORY : Finding.UNDECIDED;
         }
         wasMissing = true;
-        boolean mayHaveExpired = attached.due() == 1 && nowMillis - resultMillis >= openMillis;
+        boolean mayHaveExpired = !isRefutedBy(attached) && nowMillis - resultMillis >= openMillis;
         return mayHaveExpired ? Finding.UNDECIDED : Finding.OTHER_HISTORY;
     }
 }

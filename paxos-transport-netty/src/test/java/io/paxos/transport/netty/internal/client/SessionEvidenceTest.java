@@ -5,6 +5,8 @@ import static io.paxos.transport.netty.internal.client.SessionEvidence.Finding.O
 import static io.paxos.transport.netty.internal.client.SessionEvidence.Finding.OWN_HISTORY;
 import static io.paxos.transport.netty.internal.client.SessionEvidence.Finding.UNDECIDED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.session.SessionResult;
 import io.paxos.model.SessionId;
@@ -53,6 +55,19 @@ class SessionEvidenceTest {
     void anExpiredSessionIsNoEvidence() {
         receive(6, SessionResult.Status.EXPIRED, 2_000);
         assertEquals(SessionId.NONE, evidence.session());
+    }
+
+    @Test
+    void aMissingSessionProvesALossOnlyIfItCanNeitherHaveExpiredNorBeClosed() {
+        var next = new SessionId(0, 2);
+        evidence.onConfirmed(new Attached(next, 1, 5_000));
+        evidence.onConfirmed(new Attached(next, 3, 9_000));
+        assertTrue(evidence.isRefutedBy(new Attached(next, 1, 125_000)));
+        assertFalse(evidence.isRefutedBy(new Attached(next, 1, 125_001)));
+
+        evidence.onClosing(next);
+        assertFalse(evidence.isRefutedBy(new Attached(next, 1, 9_000)));
+        assertTrue(evidence.isRefutedBy(new Attached(next, 2, 9_000)));
     }
 
     private void receive(long sequence, SessionResult.Status status, long nowMillis) {
