@@ -76,7 +76,8 @@ final class ClusterHistory {
                 .toList();
         if (logs.stream().anyMatch(Founding::isOfRestore)) {
             adopt(foreign);
-        } else if (!logs.isEmpty()) {
+        } else if (!logs.isEmpty() && logs.size() == routes.groups().size() && routes.confirmation() != 0) {
+            // A group without a log may be in a restore, and unconfirmed routes may be older than one.
             setLost(true);
         }
         return !isForeign();

@@ -114,9 +114,9 @@ final class RouteLoader {
         RouteTable known = table;
         int pauseMillis = (isUrgent || known == null) && !(isForeign && isAnswered) ? PAUSE_MILLIS_MIN : POLL_MILLIS;
         boolean isPollDue = nowMillis - lastAskedMillis >= pauseMillis;
-        boolean isConfirmationDue = (needsConfirmation || isConfirmationWanted || hasNewConnection || loss() != null)
-                && known != null
-                && nowMillis >= confirmationDueMillis;
+        boolean isTableInDoubt = needsConfirmation || isConfirmationWanted || hasNewConnection || loss() != null;
+        boolean isConfirmationDue =
+                (isForeign || (isTableInDoubt && known != null)) && nowMillis >= confirmationDueMillis;
         NodeConnection host = isPollDue || isConfirmationDue ? hosts.nextOpen() : null;
         if (host == null) {
             return;
