@@ -138,7 +138,7 @@ class MemberReportsTest {
                 awaitReason(node, "not ready: this node is its cluster's only voter");
                 String refusal = assertThrows(NoLeaderException.class, () -> node.submitAndWait(new byte[1], TIMEOUT))
                         .getMessage();
-                assertTrue(refusal.contains("Restore once: start the others empty with --join"), refusal);
+                assertTrue(refusal.contains("keep one: start the others empty with --join"), refusal);
             }
             cluster.stop(cluster.node(2));
             cluster.start(

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Lets disks return empty or from snapshots: one, or all. Every member has seen each snapshot's node at a later time, so
- * the run stays outside the case that no system can detect. The original disks return at the end, and the run then
+ * Lets disks return empty or from snapshots: one, or all. Every member has seen each snapshot's node at a later time,
+ * so the run stays outside the case that no system can detect. The original disks return at the end, and the run then
  * checks that no acknowledged write is lost.
  *
  * <p>The random faults before the scene show that no honest node is refused as a copy.

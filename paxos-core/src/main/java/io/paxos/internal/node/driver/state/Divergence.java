@@ -17,8 +17,8 @@ public record Divergence(Subject subject, long slot, long ownHash, MemberId memb
 
     /** The repair of a state. With the same release, the faulty members would outvote a corrected one. */
     static final String REPAIR = "If a setting differs, correct it, and restart that node. Otherwise correct the code,"
-            + " raise its release(), and restart all nodes, a stopped one first. Then replace the state of each node that does not"
-            + " serve: docs/one-log/operations.md#repair-the-nodes";
+            + " raise its release(), and restart all nodes, a stopped one first. Then replace the state of each node"
+            + " that does not serve: docs/one-log/operations.md#repair-the-nodes";
 
     /** The values that members compare, the most serious first. */
     public enum Subject {
