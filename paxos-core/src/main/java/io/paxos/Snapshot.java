@@ -9,7 +9,8 @@ import java.io.IOException;
  *
  * <p>The node calls {@link #writeTo} at most once, on its snapshot thread, while {@code apply} continues. Later
  * commands must not change the captured state. Use a copy, or a copy-on-write structure if a copy is too expensive.
- * A capture that holds a resource, such as a database transaction, frees it in {@link #releaseCapture}.
+ * A capture that holds a resource, such as a database transaction, frees it in {@link #releaseCapture}. Right after a
+ * restore, the restoring thread writes one capture of a state without a digest, to compare its bytes.
  */
 @FunctionalInterface
 public interface Snapshot {

@@ -138,12 +138,16 @@ final class ComparisonRound {
     }
 
     private List<NodeId> majorityAgainst(Subject subject) {
-        if (!isJudged(subject) || subject.hashOf(own).isEmpty()) {
+        return majorityAgainst(subject, own);
+    }
+
+    private List<NodeId> majorityAgainst(Subject subject, ComparisonAnswer judged) {
+        if (!isJudged(subject) || subject.hashOf(judged).isEmpty()) {
             return List.of();
         }
         Map<NodeId, Long> hashes = new TreeMap<>();
         comparable.forEach((voter, answer) -> subject.hashOf(answer).ifPresent(hash -> hashes.put(voter, hash)));
-        return ComparisonRule.majorityAgainst(subject.hashOf(own).getAsLong(), hashes, membership);
+        return ComparisonRule.majorityAgainst(subject.hashOf(judged).getAsLong(), hashes, membership);
     }
 
     private Ruling stopFor(Subject subject, List<NodeId> majority) {
@@ -177,7 +181,14 @@ final class ComparisonRound {
         }
         return comparable.keySet().stream()
                 .filter(serves.and(isRunning))
+                .filter(voter -> !isOutvotedByBytes(voter))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Such a voter withholds its state in this round, so it cannot serve for the others. */
+    private boolean isOutvotedByBytes(NodeId voter) {
+        ComparisonAnswer answer = Objects.requireNonNull(answers.get(voter));
+        return ComparisonRule.prevails(majorityAgainst(Subject.BYTES, answer), serves);
     }
 }

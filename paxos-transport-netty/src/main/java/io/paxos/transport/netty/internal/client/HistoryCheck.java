@@ -118,6 +118,9 @@ final class HistoryCheck {
             probe = new PendingRead(
                     ReadLevel.LINEARIZABLE, ReleaseQuery.query(), nowMillis + timeoutMillis, new CompletableFuture<>());
             probe.requireSeen(seen);
+            if (!evidence.session().equals(probedSession) || evidence.sequence() != probedSequence) {
+                askedLink = NONE; // A report that is in flight can be older than the new evidence.
+            }
             probedSession = evidence.session();
             probedSequence = evidence.sequence();
             reads.offer(probe);

@@ -148,6 +148,11 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
     }
 
     @Override
+    public void confirm() {
+        isTentative = false;
+    }
+
+    @Override
     public String remote() {
         return remote;
     }
@@ -228,10 +233,11 @@ final class InboundConnection extends ByteToMessageDecoder implements PeerRegist
             in.skipBytes(in.readableBytes());
         } else if (state == State.UNIDENTIFIED) {
             decodeHello(ctx, in);
+        } else if (isTentative
+                && peer != null
+                && !local.registry().confirm(peer.self().node(), this)) {
+            close(ctx);
         } else {
-            if (isTentative) {
-                isTentative = false;
-            }
             decodeFrame(ctx, in);
         }
     }

@@ -61,6 +61,9 @@ public final class PeerRegistry {
             return false;
         }
 
+        /** Ends {@link #isTentative}. */
+        default void confirm() {}
+
         /** Returns the remote address for log and error messages. */
         String remote();
 
@@ -154,6 +157,17 @@ public final class PeerRegistry {
             Registration known = registrations.get(expectedNode);
             return known == null ? null : refusalIfConflicting(answer, remoteAddress, known);
         }
+    }
+
+    /** Confirms a tentative connection before its first frame. Returns false if another one has displaced it. */
+    @SuppressWarnings("ReferenceEquality") // A connection is its identity.
+    synchronized boolean confirm(NodeId node, AdmittedConnection connection) {
+        Registration known = registrations.get(node);
+        boolean isCurrent = known != null && known.connection() == connection;
+        if (isCurrent) {
+            connection.confirm();
+        }
+        return isCurrent;
     }
 
     /** Records that the connection closed. The peer's identity stays registered. */

@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.message.SampleMessages;
@@ -68,7 +69,7 @@ class PeerConnectionTest {
 
     @ParameterizedTest
     @CsvSource({"7, 7", "8, 8", "9, 8"})
-    void peerOfEachSupportedVersionReceivesAllMessages(int peerVersionMax, int common) throws IOException {
+    void peerOfEachSupportedVersionReceivesTheMessagesOfItsVersion(int peerVersionMax, int common) throws IOException {
         try (FakePeer peer = peer(() -> peerVersionMax);
                 NettyTransport node = builder(peer).build()) {
             assertEquals(7, node.frameVersion(N2));
@@ -78,9 +79,13 @@ class PeerConnectionTest {
                 MessageFrame frame = new MessageFrame(FoundingId.NONE, 0, member(1), 1, message);
                 node.send(N2, frame);
                 node.flush();
-                assertArrayEquals(encoded(frame), readAfterProbes(peer.connection(), encoded(frame).length));
+                if (FrameFormat.versionOf(message) <= common) {
+                    assertArrayEquals(encoded(frame), readAfterProbes(peer.connection(), encoded(frame).length));
+                }
             }
-            assertEquals(0, NettyExtensions.of(node).counters().framesDropped());
+            // Only a WithheldAnswer needs version 8.
+            assertEquals(
+                    common == 8 ? 0 : 1, NettyExtensions.of(node).counters().framesDropped());
         }
     }
 
