@@ -267,7 +267,8 @@ class ContradictedStateTest {
             cluster.start(2);
             PaxosHost<StateMachine> wrong = cluster.start(3, group -> till(feeOfN3::get), builder -> {});
             cluster.awaitSettled();
-            assertEquals(490, deposit(cluster.host(1).log(1)));
+            long first = deposit(cluster.host(1).log(1));
+            assertTrue(first == 490 || first == 410, "n3 may lead, and answers until the first comparison");
 
             eventually("the finding", () -> withholds(wrong.health()));
             assertTrue(wrong.health().isReady());
