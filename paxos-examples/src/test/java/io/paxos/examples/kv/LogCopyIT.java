@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.Effort;
+import io.paxos.internal.facade.LogMark;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
@@ -158,7 +159,8 @@ class LogCopyIT {
         KvCluster.await("copy up to " + end, () -> {
             assertTrue(consumer.isAlive(), this::consumerLog);
             Matcher stored = STORED_POSITION.matcher(endOfCopy());
-            return stored.find() && Position.parse(stored.group(1)).compareTo(end) >= 0;
+            return stored.find()
+                    && LogMark.decode(Position.parse(stored.group(1))).next().compareTo(end) >= 0;
         });
     }
 
