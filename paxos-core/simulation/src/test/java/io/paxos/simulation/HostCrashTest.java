@@ -286,6 +286,6 @@ class HostCrashTest {
         assertEquals(1, host.statusReads, "only that of group 0");
         agent.onStatus(GROUP);
         host.step(agent, 2_000);
-        assertEquals(5, host.statusReads, "that of group 0 again, and the replica's progress, holds and role");
+        assertEquals(6, host.statusReads, "that of group 0 again, and the replica's progress, holds, role and state");
     }
 }
