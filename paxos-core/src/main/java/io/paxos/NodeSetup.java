@@ -15,6 +15,7 @@ import io.paxos.internal.facade.node.FirstStart;
 import io.paxos.internal.facade.node.MemberChecks;
 import io.paxos.internal.facade.node.NodeStarter;
 import io.paxos.internal.facade.node.WitnessMachine;
+import io.paxos.internal.host.runtime.FileHostStorage;
 import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.driver.DiskTimeouts;
@@ -154,6 +155,7 @@ final class NodeSetup {
                         transport,
                         node,
                         Objects.requireNonNullElse(builder.hostDirectory, directory)),
+                builder.hostDirectory == null ? null : new FileHostStorage(builder.hostDirectory).asDisk(),
                 clientAddress,
                 transport,
                 stateMachine,

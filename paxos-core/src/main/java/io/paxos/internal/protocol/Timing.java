@@ -12,8 +12,8 @@ import io.paxos.internal.base.AllowedRange;
  * @param retransmitMillis delay before an unanswered message is resent; at least 1
  * @param noticeMillis how long the leader may delay the notice that a slot is chosen (committed), to send it together
  *     with the next proposal; 0 sends the notice at once. A follower without callers may gather slots for as long
- * @param foundingWaitMillis how long an empty node with automatic joins listens for running voters before it adopts a
- *     founding; at most six hours
+ * @param foundingWaitMillis how long an empty node listens for members with data before it adopts a founding: for a
+ *     silent learner, and with automatic joins also for voters; at most six hours
  */
 public record Timing(
         long heartbeatMillis,

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>An age names its process, and the file lists the recent processes. So a copy stays recognizable after it has
- * restarted or voted elsewhere. A host has one ledger for all its replicas.
+ * restarted or voted elsewhere. A host has one ledger for all its replicas, and a {@link ReplicaDiskAge}.
  *
  * <p>One thread at a time may call {@link #store}. Any thread may call the other methods, which never block on a disk.
  */
@@ -94,6 +94,10 @@ public final class AgeLedger {
     public @Nullable DirectoryAge age() {
         List<DirectoryAge> own = durable.own();
         return own.isEmpty() ? null : own.getLast();
+    }
+
+    StoredAges durable() {
+        return durable;
     }
 
     /** Records the age of a peer that has passed {@link #refusalOf} on this connection. */

@@ -29,9 +29,9 @@ record StoredAges(Incarnation owner, long firstKnownBoot, List<DirectoryAge> own
     private static final long MAGIC = 0x5041_584F_5341_4745L;
 
     private static final byte VERSION = 1;
-    private static final int AGE_BYTES = 3 * Long.BYTES;
     private static final int FIXED_BYTES = 8 + 1 + 8 + 8 + 2 + 2 + 4;
-    static final int BYTES_MAX = FIXED_BYTES + PROCESSES_MAX * AGE_BYTES + SIGHTINGS_MAX * (4 + 8 + AGE_BYTES);
+    static final int BYTES_MAX =
+            FIXED_BYTES + PROCESSES_MAX * DirectoryAge.BYTES + SIGHTINGS_MAX * (4 + 8 + DirectoryAge.BYTES);
 
     /** The age that a peer has announced. */
     record Sighting(MemberId peer, DirectoryAge age) {}
@@ -70,18 +70,14 @@ record StoredAges(Incarnation owner, long firstKnownBoot, List<DirectoryAge> own
         ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
         out.putLong(MAGIC).put(VERSION).putLong(owner.bits()).putLong(firstKnownBoot);
         out.putShort((short) own.size());
-        own.forEach(age -> write(age, out));
+        own.forEach(age -> age.writeTo(out));
         out.putShort((short) sightings.size());
         for (Sighting sighting : sightings) {
             out.putInt(sighting.peer().node().number())
                     .putLong(sighting.peer().incarnation().bits());
-            write(sighting.age(), out);
+            sighting.age().writeTo(out);
         }
         return out.putInt(Crc32c.of(out, 0, out.position())).flip();
-    }
-
-    private static void write(DirectoryAge age, ByteBuffer out) {
-        out.putLong(age.boot()).putLong(age.process()).putLong(age.step());
     }
 
     static StoredAges decode(ByteBuffer file) throws IOException {
@@ -96,12 +92,12 @@ record StoredAges(Incarnation owner, long firstKnownBoot, List<DirectoryAge> own
             long firstKnownBoot = in.getLong();
             List<DirectoryAge> own = new ArrayList<>();
             for (int left = readCount(in, PROCESSES_MAX); left > 0; left--) {
-                own.add(readAge(in));
+                own.add(DirectoryAge.readFrom(in));
             }
             List<Sighting> sightings = new ArrayList<>();
             for (int left = readCount(in, SIGHTINGS_MAX); left > 0; left--) {
                 MemberId peer = new MemberId(new NodeId(in.getInt()), new Incarnation(in.getLong()));
-                sightings.add(new Sighting(peer, readAge(in)));
+                sightings.add(new Sighting(peer, DirectoryAge.readFrom(in)));
             }
             checkIo(!in.hasRemaining(), "it has surplus bytes");
             return new StoredAges(owner, firstKnownBoot, own, sightings);
@@ -114,9 +110,5 @@ record StoredAges(Incarnation owner, long firstKnownBoot, List<DirectoryAge> own
         int count = Short.toUnsignedInt(in.getShort());
         checkIo(count <= max, "a list is too long");
         return count;
-    }
-
-    private static DirectoryAge readAge(ByteBuffer in) {
-        return new DirectoryAge(in.getLong(), in.getLong(), in.getLong());
     }
 }

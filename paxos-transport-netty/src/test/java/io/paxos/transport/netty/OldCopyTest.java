@@ -119,6 +119,30 @@ class OldCopyTest {
         assertEquals(1, write().length);
     }
 
+    @Test
+    void aHostRefusesOldReplicasBesideItsLatestPlacement() throws IOException {
+        Role role = Role.HOST;
+        Path groups = nodes.directory(2).resolve("groups");
+        SocketNodes.ALL.forEach(number -> start(number, role, nodes.directory(number)));
+        running.values().forEach(server -> server.awaitReady(TIMEOUT));
+        writeUntilTheFileChanges(groups.resolve(".age"));
+        running.get(2).close();
+        copy(groups, home.resolve("snapshot"));
+        start(2, role, nodes.directory(2)).awaitReady(TIMEOUT);
+        writeUntilTheFileChanges(groups.resolve(".age"));
+        running.get(2).close();
+        Files.move(groups, home.resolve("latest"));
+        Files.move(home.resolve("snapshot"), groups);
+
+        var refusal = assertThrows(NodeStartException.class, () -> start(2, role, nodes.directory(2)));
+        assertTrue(refusal.getMessage().contains(groups + " is an older copy"), refusal::getMessage);
+
+        Files.move(groups, home.resolve("snapshot"));
+        Files.move(home.resolve("latest"), groups);
+        start(2, role, nodes.directory(2)).awaitReady(TIMEOUT);
+        assertEquals(1, write().length);
+    }
+
     private PaxosServer start(int number, Role role, Path directory) {
         NettyTransport transport = nodes.transportBuilder().build();
         PaxosServer server;

@@ -13,6 +13,7 @@ import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.command.NodeOutcomes;
 import io.paxos.internal.node.driver.state.SnapshotOptions;
 import io.paxos.internal.node.runtime.NodeSettings;
+import io.paxos.internal.node.runtime.UpkeepFiles;
 import io.paxos.internal.node.time.CommitClock;
 import io.paxos.internal.node.time.TimeSettings;
 import io.paxos.internal.node.work.FoundingPermit;
@@ -20,6 +21,7 @@ import io.paxos.internal.protocol.LeaseTerms;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.transport.ReplicaDisk;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.Transport;
@@ -38,6 +40,7 @@ public record CheckedConfiguration(
         Path directory,
         boolean directWrites,
         FirstStart firstStart,
+        @Nullable ReplicaDisk replicaDisk,
         String clientAddress,
         Transport transport,
         StateMachine stateMachine,
@@ -73,9 +76,11 @@ public record CheckedConfiguration(
         return firstStart.mayFormat() || joinsAutomatically();
     }
 
-    FoundingPermit permit() {
+    UpkeepFiles upkeepFiles() {
         Path path = firstStart.permitDirectory();
-        return new FoundingPermit(new FileStorage(path), path.toAbsolutePath().toString(), firstStart.needsPermit());
+        var permit =
+                new FoundingPermit(new FileStorage(path), path.toAbsolutePath().toString(), firstStart.needsPermit());
+        return new UpkeepFiles(permit, replicaDisk);
     }
 
     public List<NodeId> localReaders() {

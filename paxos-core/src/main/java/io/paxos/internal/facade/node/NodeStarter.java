@@ -201,7 +201,7 @@ public final class NodeStarter {
                     freeSpace,
                     environment,
                     threads,
-                    threads.equals(ThreadSource.OWN) ? configuration.permit() : null));
+                    threads.equals(ThreadSource.OWN) ? configuration.upkeepFiles() : null));
             machine.reportTo(runtime.tasks());
             if (environment.isAlone()) {
                 machine.watchHeap(Runtime.getRuntime().maxMemory());

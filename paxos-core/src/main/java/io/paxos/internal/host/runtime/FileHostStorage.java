@@ -12,6 +12,7 @@ import io.paxos.internal.storage.FileTree;
 import io.paxos.internal.storage.PathCheck;
 import io.paxos.internal.storage.Storage;
 import io.paxos.internal.storage.Subdirectories;
+import io.paxos.internal.transport.ReplicaDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,10 @@ public final class FileHostStorage implements HostStorage {
     public FileHostStorage(Path hostDirectory) {
         this.tree = new FileTree(PathCheck.locate(hostDirectory).resolve(NAME));
         this.subdirectories = new Subdirectories(tree.resolve(DirectoryTree.ROOT));
+    }
+
+    public ReplicaDisk asDisk() {
+        return new ReplicaDisk(new FileStorage(tree.resolve(DirectoryTree.ROOT)), this::isMarked);
     }
 
     public Path pathOf(String name) {

@@ -11,11 +11,14 @@ import io.paxos.internal.node.work.FoundingPermit;
 import io.paxos.internal.node.work.PermitWatch;
 import io.paxos.internal.node.work.ReportInbox;
 import io.paxos.internal.transport.AgeLedger;
+import io.paxos.internal.transport.ReplicaDisk;
+import io.paxos.internal.transport.ReplicaDiskAge;
 import io.paxos.internal.transport.TransportExtensions;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -27,25 +30,26 @@ final class DirectoryUpkeep {
 
     private final PermitWatch permit;
     private final AgeLedger ages;
+    private final @Nullable ReplicaDiskAge replicaAge;
     private final Executor fileThread;
     private final TaskHealth tasks;
     private final AtomicBoolean isQueued = new AtomicBoolean();
 
     /**
-     * Reads both files. Neither the driver nor the transport may have started.
+     * Reads the files. Neither the driver nor the transport may have started.
      *
      * @param fileThread runs its tasks in order, and ends before the node gives up its directory
      */
     DirectoryUpkeep(
             NodeComponents node,
-            FoundingPermit permit,
+            UpkeepFiles files,
             Driver driver,
             ReportInbox inbox,
             Executor fileThread,
             TaskHealth tasks)
             throws IOException {
         DurableState recovered = node.journal().recovered();
-        this.permit = new PermitWatch(permit, recovered, node.settings().plan(), driver, inbox);
+        this.permit = new PermitWatch(files.permit(), recovered, node.settings().plan(), driver, inbox);
         this.fileThread = fileThread;
         this.tasks = tasks;
         this.ages = new AgeLedger(
@@ -54,6 +58,8 @@ final class DirectoryUpkeep {
                 recovered.boot(),
                 new SecureRandom().nextLong(),
                 reason -> LOG.warn("{}: ignores the file age, and begins a new one: {}", node.name(), reason));
+        ReplicaDisk replicas = files.replicas();
+        this.replicaAge = replicas == null ? null : new ReplicaDiskAge(replicas, ages, recovered.self());
         TransportExtensions.of(node.transport()).useAges(ages);
     }
 
@@ -67,7 +73,7 @@ final class DirectoryUpkeep {
             fileThread.execute(() -> {
                 isQueued.set(false);
                 attempt(MonitoredTask.PERMIT, () -> permit.poll(belongsToCluster));
-                attempt(MonitoredTask.AGES, ages::store);
+                attempt(MonitoredTask.AGES, this::storeAges);
             });
         }
     }
@@ -75,7 +81,15 @@ final class DirectoryUpkeep {
     /** Stores the last ages, and deletes a permit that was used a moment ago. The file thread must have ended. */
     void finish(boolean belongsToCluster) throws IOException {
         permit.poll(belongsToCluster);
+        storeAges();
+        ages.store(); // This records the last age of the replicas' disk.
+    }
+
+    private void storeAges() throws IOException {
         ages.store();
+        if (replicaAge != null) {
+            replicaAge.store();
+        }
     }
 
     private void attempt(MonitoredTask task, ThrowingRunnable<IOException> work) {

@@ -32,7 +32,6 @@ import io.paxos.internal.node.runtime.request.OpenChanges;
 import io.paxos.internal.node.runtime.request.OpenReads;
 import io.paxos.internal.node.runtime.request.OpenSubmissions;
 import io.paxos.internal.node.runtime.request.TransferRequests;
-import io.paxos.internal.node.work.FoundingPermit;
 import io.paxos.internal.node.work.JournalTasks;
 import io.paxos.internal.node.work.NodeCore;
 import io.paxos.internal.node.work.NodeEnvironment;
@@ -268,9 +267,9 @@ final class NodeAssembly {
             LoneReleases.keep(components, fileThread);
         }
         core.enter(components.environment());
-        FoundingPermit permit = components.permit();
-        if (permit != null) {
-            upkeep = new DirectoryUpkeep(components, permit, core.driver(), inbox, fileThread, instruments.tasks());
+        UpkeepFiles files = components.upkeep();
+        if (files != null) {
+            upkeep = new DirectoryUpkeep(components, files, core.driver(), inbox, fileThread, instruments.tasks());
         }
         return new CoreLoop(core, inbox, workers, ports, stop, callbacks, submissions, instruments, tickMillis);
     }

@@ -6,7 +6,6 @@ import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.LogRules;
 import io.paxos.internal.node.runtime.report.FreeSpace;
 import io.paxos.internal.node.runtime.report.RuntimeListener;
-import io.paxos.internal.node.work.FoundingPermit;
 import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.storage.Storage;
 import io.paxos.transport.Transport;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param completionExecutor completes the futures of commands; null selects a thread of the library
  * @param listener receives the node's events
  * @param freeSpace the usable space of the data directory
- * @param permit null for a group's replica, whose host creates the group
+ * @param upkeep null for a group's replica, whose host creates the group and keeps its age
  */
 public record NodeComponents(
         NodeSettings settings,
@@ -38,7 +37,7 @@ public record NodeComponents(
         FreeSpace freeSpace,
         NodeEnvironment environment,
         ThreadSource threads,
-        @Nullable FoundingPermit permit) {
+        @Nullable UpkeepFiles upkeep) {
 
     public String name() {
         return environment.name();

@@ -104,7 +104,7 @@ public final class ControlCodec {
 
     private static void write(@Nullable DirectoryAge age, ByteBuffer out) {
         if (age != null) {
-            out.putLong(age.boot()).putLong(age.process()).putLong(age.step());
+            age.writeTo(out);
         }
     }
 
@@ -261,9 +261,7 @@ public final class ControlCodec {
     }
 
     private static @Nullable DirectoryAge readAge(ByteBuffer body) {
-        return body.remaining() < 3 * Long.BYTES
-                ? null
-                : new DirectoryAge(body.getLong(), body.getLong(), body.getLong());
+        return body.remaining() < DirectoryAge.BYTES ? null : DirectoryAge.readFrom(body);
     }
 
     private static String readText(int length, ByteBuffer body) {
