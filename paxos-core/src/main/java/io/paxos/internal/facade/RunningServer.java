@@ -10,4 +10,10 @@ public interface RunningServer {
 
     /** Returns the problems of the transport and the endpoints that would take effect at a restart. Never blocks. */
     Set<RestartHazard> restartHazards();
+
+    /**
+     * Ends the leader tasks permanently, and then transfers each leadership. The server still votes and serves its
+     * callers, but leads only if no other can. Blocks for a limited time.
+     */
+    void prepareToClose();
 }

@@ -278,6 +278,7 @@ final class HostAssembly<M extends StateMachine> implements HostPlatform<NodeHan
             }
         });
         host.reportStart(replica);
+        host.leaderships.onStarted(replica);
         if (replica.hasState()) {
             host.leaderTasks.addTo(replica);
         }

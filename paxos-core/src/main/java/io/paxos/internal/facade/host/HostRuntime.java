@@ -44,6 +44,7 @@ public final class HostRuntime<M extends StateMachine> {
     public final HostReadiness readiness;
     public final HostLeaderTasks<M> leaderTasks;
     public final HostRelay relay;
+    final HostLeaderships<M> leaderships = new HostLeaderships<>(this);
 
     /** The tasks that belong to no replica. */
     final TaskHealth tasks;

@@ -9,14 +9,11 @@ import io.paxos.internal.host.runtime.AgentThread;
 import io.paxos.internal.host.runtime.HostLogWriter;
 import io.paxos.internal.host.runtime.SharedThreads;
 import io.paxos.internal.journal.Journal;
-import io.paxos.internal.model.Membership;
-import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.internal.storage.IoFailures;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -24,7 +21,6 @@ import org.slf4j.Logger;
 /** The work of the agent's thread besides the agent: checks after each step, and the shutdown of the host. */
 final class HostUpkeep<M extends StateMachine> implements AgentThread.Host {
     private static final Logger LOG = Loggers.of("io.paxos.PaxosHost");
-    private static final int CLOSING_TRANSFERS_MAX = 32;
 
     private final HostRuntime<M> host;
     private final SharedThreads threads;
@@ -75,7 +71,7 @@ final class HostUpkeep<M extends StateMachine> implements AgentThread.Host {
         try {
             host.leaderTasks.stopAndAwait(
                     host::groups); // before the transfers, so that two leaders' tasks do not overlap
-            transferLeaderships();
+            host.leaderships.transferFirst();
             host.thread.runAll(leadersFirst(host.core.takeReplicas())
                     .<Runnable>map(replica -> replica::close)
                     .toList());
@@ -93,33 +89,6 @@ final class HostUpkeep<M extends StateMachine> implements AgentThread.Host {
         Map<Boolean, List<NodeHandle<M>>> leads = replicas.stream()
                 .collect(Collectors.partitioningBy(replica -> replica.status().fencingToken() != 0));
         return Stream.of(true, false).flatMap(key -> leads.getOrDefault(key, List.of()).stream());
-    }
-
-    /**
-     * Transfers the first groups at once. The others transfer when they close, so that no transfer times out behind
-     * thousands of others.
-     */
-    private void transferLeaderships() {
-        CompletableFuture<?> transfers = CompletableFuture.allOf(host.core.replicas().stream()
-                .map(NodeHandle::runtime)
-                .filter(node -> node.status().fencingToken() != 0 && reachesOtherVoter(node))
-                .limit(CLOSING_TRANSFERS_MAX)
-                .map(NodeRuntime::transferBeforeClose)
-                .toArray(CompletableFuture<?>[]::new));
-        try {
-            var _ = host.thread.await(
-                    transfers::isDone, host.configuration.agentSettings().electionTimeoutMillis());
-        } catch (InterruptedException ignored) {
-            // The shutdown must continue, and an interrupt would close its files.
-        }
-    }
-
-    private boolean reachesOtherVoter(NodeRuntime node) {
-        Membership members = node.status().cluster().membership();
-        return members != null
-                && members.voters().stream()
-                        .anyMatch(voter ->
-                                !voter.node().equals(host.configuration.node()) && host.isReachable(voter.node()));
     }
 
     private void unlock() {

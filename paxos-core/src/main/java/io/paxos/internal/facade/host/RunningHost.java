@@ -242,6 +242,11 @@ public final class RunningHost<M extends StateMachine> implements RunningServer 
         return runtime.placementNode().restartHazards();
     }
 
+    @Override
+    public void prepareToClose() {
+        runtime.leaderships.giveUp();
+    }
+
     /** Returns the node of group 0, for its status and the transport's counters. It accepts no commands of users. */
     public PaxosNode placementNode() {
         return placementNode;

@@ -351,6 +351,11 @@ public final class RunningNode implements RunningServer {
         return Collections.unmodifiableSet(hazards);
     }
 
+    @Override
+    public void prepareToClose() {
+        runtime().prepareToClose();
+    }
+
     /** Returns the counters of the transport by name. */
     public Map<String, Long> transportCounters() {
         return TransportExtensions.of(configuration.transport()).counterValues();

@@ -617,6 +617,11 @@ public final class Driver {
         }
     }
 
+    /** See {@link MemberDuties#avoidLeading}. */
+    public void avoidLeading() {
+        duties.avoidLeading();
+    }
+
     /** Gives up the lease of a local reader permanently. */
     public void onClosing() {
         core.stepAndDrain(new Event.Closing());

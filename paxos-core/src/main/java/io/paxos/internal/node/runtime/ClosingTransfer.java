@@ -25,9 +25,22 @@ record ClosingTransfer(NodeComponents components, CoreInbox inbox, StatusPublish
 
     /** Transfers leadership if this node leads and can reach another voter. Waits at most one election timeout. */
     void run() {
-        long deadline = System.nanoTime()
-                + MILLISECONDS.toNanos(components.settings().options().timing().electionTimeoutMaxMillis());
+        long deadline = newDeadline();
         releaseReaderLease(deadline);
+        transfer(deadline);
+    }
+
+    /** Like {@link #run}, but keeps the lease of a local reader, because the node still serves reads. */
+    void awaitSuccessor() {
+        transfer(newDeadline());
+    }
+
+    private long newDeadline() {
+        return System.nanoTime()
+                + MILLISECONDS.toNanos(components.settings().options().timing().electionTimeoutMaxMillis());
+    }
+
+    private void transfer(long deadline) {
         DriverStatus current = publisher.status();
         NodeId node = current.self().node();
         Membership membership = current.cluster().membership();

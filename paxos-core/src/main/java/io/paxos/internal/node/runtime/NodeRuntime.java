@@ -280,6 +280,35 @@ public final class NodeRuntime {
         return transferLeadership(null);
     }
 
+    /** Lets this node lead only if no other can, because it closes soon. Does not block. */
+    public void avoidLeading() {
+        parts.inbox.put(driver -> {
+            parts.reporter.onClosing();
+            driver.avoidLeading();
+        });
+    }
+
+    /**
+     * Ends the leader tasks, and then leaves the leadership to the others. The node still serves its callers. Waits a
+     * limited time for both steps, unless the caller is inside the node.
+     */
+    public void prepareToClose() {
+        if (isInsideNode()) {
+            parts.leaderTasks.onStop();
+            avoidLeading();
+            return;
+        }
+        parts.leaderTasks.stopAndAwait();
+        if (!parts.stop.isRequested()) {
+            avoidLeading();
+            closingTransfer().awaitSuccessor();
+        }
+    }
+
+    private ClosingTransfer closingTransfer() {
+        return new ClosingTransfer(parts.components, parts.inbox, parts.publisher, parts.reporter);
+    }
+
     /** Returns the worker that applies the chosen slots, and that knows the applied state. */
     public ApplyWorker applyWorker() {
         return parts.applyWorker;
@@ -444,9 +473,10 @@ public final class NodeRuntime {
         }
         parts.leaderTasks.stopAndAwait(); // before the transfer, so that the tasks of two leaders do not overlap
         if (!parts.stop.isRequested()) {
-            new ClosingTransfer(parts.components, parts.inbox, parts.publisher, parts.reporter).run();
+            closingTransfer().run();
         }
         if (takesSnapshotAtClose()) {
+            avoidLeading();
             new ClosingSnapshot(parts.inbox, parts.shutdown).run();
         }
         parts.stop.close();

@@ -7,6 +7,7 @@ import io.paxos.PaxosException;
 import io.paxos.PaxosServer;
 import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.DeferredStart;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.facade.StartsAtFirstUse;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
 import org.springframework.util.FileSystemUtils;
 
 /**
@@ -36,11 +38,13 @@ import org.springframework.util.FileSystemUtils;
  *   <li>Spring creates the server's bean, which opens no file and no port yet.
  *   <li>The server starts in the last phase of the context's start, when all event listeners are registered. A bean
  *       that uses it during its own creation starts it at that call.
+ *   <li>When the context begins to close, the server ends its leader tasks and gives up its leadership. Spring stops
+ *       its scheduler at that time, so no node would run the leader's jobs while the open requests finish.
  *   <li>The server runs until Spring destroys its bean, after the beans that use it. It ignores a stop or a pause of
  *       the context, because its state machine cannot start twice.
  * </ol>
  */
-final class ServerLifecycle implements SmartLifecycle, ApplicationListener<ApplicationEvent>, DisposableBean {
+final class ServerLifecycle implements SmartLifecycle, ApplicationListener<ApplicationEvent>, Ordered, DisposableBean {
     private static final Logger LOG = Loggers.of(ServerLifecycle.class);
 
     /** Code that starts applications in a JVM which belongs to something else: a test, or a container with a WAR. */
@@ -143,11 +147,18 @@ final class ServerLifecycle implements SmartLifecycle, ApplicationListener<Appli
         return isRunning && acceptsTraffic ? List.of() : List.of("the application is starting, or refuses traffic");
     }
 
+    /** Precedes the other listeners, which may block, or close what a leader task uses. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
         if (event instanceof ContextClosedEvent closed
                 && closed.getApplicationContext().equals(context)) {
             isClosing = true;
+            afterStart(running -> RunningServers.of(running).prepareToClose());
         } else if (event instanceof AvailabilityChangeEvent<?> change
                 && change.getState() instanceof ReadinessState state) {
             acceptsTraffic = state == ReadinessState.ACCEPTING_TRAFFIC;

@@ -87,6 +87,7 @@ public final class MemberDuties {
     private long reportsEndMillis;
 
     private boolean removed;
+    private boolean avoidsLeading;
     private @Nullable MemberId refusedBy;
     private @Nullable Membership refusingMembership;
 
@@ -288,10 +289,20 @@ public final class MemberDuties {
         }
     }
 
+    /** From now on, this member leads only if no other can. As leader, it transfers to the first that can. */
+    public void avoidLeading() {
+        avoidsLeading = true;
+        reportHealth();
+    }
+
+    private boolean isWillingToLead() {
+        return time.permitsLeading() && !avoidsLeading;
+    }
+
     /** Notifies the core if this member's ability to vote or to lead has changed. */
     public void reportHealth() {
         boolean holdsSlots = futureVoters.holdsSlots(leaderMonitor.isSelfLeading());
-        boolean isFit = time.permitsLeading() && !service.withholdsState();
+        boolean isFit = isWillingToLead() && !service.withholdsState();
         Event.HealthChanged change = disk.takeChange(!rivals.permitLeading(), isFit, holdsSlots);
         if (change != null) {
             core.stepAndDrain(change);
@@ -413,7 +424,7 @@ public final class MemberDuties {
     }
 
     private Message.MemberState ownState(boolean wantsReply) {
-        boolean canLead = !self.isWitness() && isReady() && disk.report().fitToLead() && time.permitsLeading();
+        boolean canLead = !self.isWitness() && isReady() && disk.report().fitToLead() && isWillingToLead();
         return new Message.MemberState(release, feed.applied(), canLead, wantsReply);
     }
 
