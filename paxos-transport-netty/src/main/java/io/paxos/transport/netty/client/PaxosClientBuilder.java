@@ -6,12 +6,12 @@ import io.paxos.model.ClusterId;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.internal.client.CaFileTls;
 import io.paxos.transport.netty.internal.client.ClientSettings;
-import io.paxos.transport.netty.internal.client.HostAddresses;
 import io.paxos.transport.netty.internal.client.SecretTrust;
 import io.paxos.transport.netty.internal.client.SeenTime;
 import io.paxos.transport.netty.internal.client.route.KeyFunctions;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.AddressList;
+import io.paxos.transport.netty.internal.connect.KnownHosts;
 import io.paxos.transport.netty.internal.connect.NettyVersion;
 import io.paxos.transport.netty.internal.connect.SettingRange;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
@@ -46,7 +46,7 @@ public final class PaxosClientBuilder {
     private @Nullable TlsFactory tls;
     private ClientMessage.@Nullable Login login;
     private Sockets sockets;
-    private HostAddresses.Resolver resolver = InetAddress::getAllByName;
+    private KnownHosts.Resolver resolver = InetAddress::getAllByName;
     private @Nullable Executor executor;
     private @Nullable KeyFunctions keys;
     private ToIntFunction<byte[]> requiredRelease = command -> 0;
@@ -239,7 +239,7 @@ public final class PaxosClientBuilder {
     }
 
     /** Replaces the name service, for tests. */
-    PaxosClientBuilder resolver(HostAddresses.Resolver resolver) {
+    PaxosClientBuilder resolver(KnownHosts.Resolver resolver) {
         this.resolver = resolver;
         return this;
     }

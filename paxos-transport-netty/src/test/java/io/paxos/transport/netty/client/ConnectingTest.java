@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -127,6 +128,29 @@ class ConnectingTest {
                         .connect()) {
             assertInstanceOf(Outcome.Done.class, client.executeAndWait(new byte[] {'x'}, LONG));
             assertEquals(List.of("x"), cluster.effects());
+        }
+    }
+
+    @Test
+    void clientReconnectsWhileItsNameServerIsDown() throws Exception {
+        int port = Ports.free();
+        AtomicBoolean isServerDown = new AtomicBoolean();
+        try (PaxosClient client = PaxosClient.builder()
+                .address("cluster", port)
+                .resolver(host -> {
+                    if (isServerDown.get()) {
+                        throw new UnknownHostException(host);
+                    }
+                    return new InetAddress[] {loopback(1)};
+                })
+                .connect()) {
+            for (byte command : new byte[] {'x', 'y'}) {
+                try (var _ = endpoint(1, port).start()) {
+                    assertInstanceOf(Outcome.Done.class, client.executeAndWait(new byte[] {command}, LONG));
+                    isServerDown.set(true);
+                }
+            }
+            assertEquals(List.of("x", "y"), cluster.effects());
         }
     }
 

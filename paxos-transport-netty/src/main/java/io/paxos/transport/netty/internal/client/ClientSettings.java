@@ -11,6 +11,7 @@ import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import io.paxos.transport.netty.internal.client.route.KeyFunctions;
 import io.paxos.transport.netty.internal.connect.Address;
+import io.paxos.transport.netty.internal.connect.KnownHosts;
 import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.TlsFactory;
@@ -40,7 +41,7 @@ public record ClientSettings(
         @Nullable TlsFactory tls,
         ClientMessage.@Nullable Login login,
         Sockets sockets,
-        HostAddresses.Resolver resolver,
+        KnownHosts.Resolver resolver,
         @Nullable Executor executor,
         @Nullable KeyFunctions keys,
         ToIntFunction<byte[]> requiredRelease,

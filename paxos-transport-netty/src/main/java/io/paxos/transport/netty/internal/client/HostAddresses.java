@@ -2,7 +2,6 @@
 package io.paxos.transport.netty.internal.client;
 
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,12 +14,6 @@ import org.jspecify.annotations.Nullable;
  * Tries the IP addresses of one host name one after another, and remembers why each of them failed. Not thread-safe.
  */
 public final class HostAddresses {
-
-    /** Looks up all IP addresses of a host. May block. */
-    @FunctionalInterface
-    public interface Resolver {
-        InetAddress[] resolve(String host) throws UnknownHostException;
-    }
 
     /**
      * The addresses already tried; cleared once all have been tried. An index into the lookup result would not work,

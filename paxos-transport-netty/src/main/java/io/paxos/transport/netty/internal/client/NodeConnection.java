@@ -22,6 +22,7 @@ import io.paxos.transport.netty.internal.connect.Connector;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.connect.KeepAlive;
+import io.paxos.transport.netty.internal.connect.KnownHosts;
 import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
@@ -62,6 +63,7 @@ public final class NodeConnection extends NodeLink {
     private final Address address;
     private final ClientSettings settings;
     private final EventLoop loop;
+    private final KnownHosts knownHosts;
     private final HostAddresses hostAddresses = new HostAddresses();
     private final ClientLoop owner;
     private final OutgoingFrames frames = new OutgoingFrames();
@@ -82,6 +84,7 @@ public final class NodeConnection extends NodeLink {
         super(State.WAITING, NodeId.NONE, owner.settings);
         this.index = index;
         this.address = address;
+        this.knownHosts = new KnownHosts(owner.settings.resolver());
         this.settings = owner.settings;
         this.loop = owner.loop;
         this.owner = owner;
@@ -209,7 +212,7 @@ public final class NodeConnection extends NodeLink {
 
     private List<InetAddress> resolve() {
         try {
-            return List.of(settings.resolver().resolve(address.host()));
+            return knownHosts.addressesOf(address.host());
         } catch (UnknownHostException unknown) {
             return List.of();
         }

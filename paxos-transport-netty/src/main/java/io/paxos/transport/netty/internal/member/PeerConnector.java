@@ -16,6 +16,7 @@ import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.Connector;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
+import io.paxos.transport.netty.internal.connect.KnownHosts;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.guard.TlsHandshakeLimit;
 import java.net.InetAddress;
@@ -49,8 +50,8 @@ import org.slf4j.Logger;
  * </pre>
  *
  * <p>The {@linkplain ControlFrame.Welcome welcome} is the peer's acceptance of the connection. A <em>round</em> tries
- * each of the {@link PeerAddresses} once. It looks up each host again, and tries all of its IP addresses. In mode
- * {@link TlsMode#OPTIONAL}, a rejected TLS attempt is followed by a plain one to the same address.
+ * each of the {@link PeerAddresses} once. It looks up each host again in the {@link KnownHosts}, and tries all of its IP
+ * addresses. In mode {@link TlsMode#OPTIONAL}, a rejected TLS attempt is followed by a plain one to the same address.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
 public final class PeerConnector implements OutboundConnection.Owner {
@@ -67,11 +68,6 @@ public final class PeerConnector implements OutboundConnection.Owner {
         void onDisconnected();
     }
 
-    /** Looks up the addresses of a host. May block. */
-    interface NameLookup {
-        InetAddress[] addressesOf(String host) throws UnknownHostException;
-    }
-
     private enum State {
         WAITING,
         CONNECTING,
@@ -84,7 +80,7 @@ public final class PeerConnector implements OutboundConnection.Owner {
     private final PeerAddresses addresses;
     private final EventLoop loop;
     private final Executor resolver;
-    private final NameLookup nameLookup;
+    private final KnownHosts knownHosts;
     private final Listener listener;
     private final RetryBackoff backoff;
 
@@ -115,14 +111,14 @@ public final class PeerConnector implements OutboundConnection.Owner {
             NodeId peer,
             EventLoop loop,
             Executor resolver,
-            NameLookup nameLookup,
+            KnownHosts.Resolver nameLookup,
             Listener listener) {
         this.local = local;
         this.peer = peer;
         this.addresses = new PeerAddresses(local.directory(), peer);
         this.loop = loop;
         this.resolver = resolver;
-        this.nameLookup = nameLookup;
+        this.knownHosts = new KnownHosts(nameLookup);
         this.listener = listener;
         TransportLimits limits = local.limits();
         this.backoff = new RetryBackoff(
@@ -214,10 +210,10 @@ public final class PeerConnector implements OutboundConnection.Owner {
     /** Returns the host's IP addresses and then the source of its hello. If the lookup fails, returns the source. */
     private List<InetAddress> lookUp(String host, @Nullable InetAddress source) throws UnknownHostException {
         if (source == null) {
-            return List.of(nameLookup.addressesOf(host));
+            return knownHosts.addressesOf(host);
         }
         try {
-            return Stream.concat(Stream.of(nameLookup.addressesOf(host)), Stream.of(source))
+            return Stream.concat(knownHosts.addressesOf(host).stream(), Stream.of(source))
                     .distinct()
                     .toList();
         } catch (UnknownHostException unknown) {

@@ -29,6 +29,7 @@ import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.Sockets;
 import io.paxos.transport.netty.internal.connect.Address;
 import io.paxos.transport.netty.internal.connect.EventLoops;
+import io.paxos.transport.netty.internal.connect.KnownHosts;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,6 +41,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -150,6 +152,20 @@ class PeerConnectionTest {
                 PeerConnectionTest::announceFromLoopback);
     }
 
+    @Test
+    void theLastAnswerIsTriedIfALookupFails() throws Exception {
+        AtomicBoolean hasAnswered = new AtomicBoolean();
+        assertConnectsToLoopback(
+                host -> {
+                    if (hasAnswered.getAndSet(true)) {
+                        throw new UnknownHostException(host);
+                    }
+                    return new InetAddress[] {InetAddress.getLoopbackAddress()};
+                },
+                (connector, address) -> connector.wake(),
+                1);
+    }
+
     private static InetAddress unusedAddress() throws UnknownHostException {
         return InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
     }
@@ -162,13 +178,24 @@ class PeerConnectionTest {
     }
 
     /** Configures the peer by name, and requires a connection to its port on the loopback address. */
-    private void assertConnectsToLoopback(PeerConnector.NameLookup lookup, BiConsumer<PeerConnector, Address> start)
+    private void assertConnectsToLoopback(KnownHosts.Resolver lookup, BiConsumer<PeerConnector, Address> start)
             throws Exception {
+        assertConnectsToLoopback(lookup, start, 0);
+    }
+
+    /** @param breaks the number of connections that break before the one that counts */
+    private void assertConnectsToLoopback(
+            KnownHosts.Resolver lookup, BiConsumer<PeerConnector, Address> start, int breaks) throws Exception {
         CompletableFuture<Channel> connected = new CompletableFuture<>();
+        AtomicInteger connections = new AtomicInteger();
         PeerConnector.Listener listener = new PeerConnector.Listener() {
             @Override
             public void onConnected(Channel channel, HandshakeInfo answer, long roundTripNanos) {
-                connected.complete(channel);
+                if (connections.incrementAndGet() <= breaks) {
+                    var _ = channel.close();
+                } else {
+                    connected.complete(channel);
+                }
             }
 
             @Override
