@@ -51,8 +51,9 @@ public final class TableMachine implements NodeAwareStateMachine {
     public TableMachine() {}
 
     /**
-     * Sets the heap that this node offers for rows and stored requests. The smallest value among the members is the
-     * <em>quota</em>. An update that would exceed it fails with {@link TableException.Reason#FULL}.
+     * Sets the heap that this node offers for rows and stored requests. The smallest value among the running voters is
+     * the <em>quota</em>. An update that would exceed it fails with {@link TableException.Reason#FULL}. A voter whose
+     * value the rows already exceed does not count, unless the others are no majority.
      *
      * @param bytes from 1 KiB to half of the heap. The default is a fifth of the heap
      */

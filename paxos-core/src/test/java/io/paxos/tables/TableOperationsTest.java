@@ -55,23 +55,59 @@ class TableOperationsTest {
     }
 
     @Test
-    void theSmallestHeapLimitsGrowthUntilItsMemberLeaves() {
+    void theSmallestVoterLimitsGrowthUntilItLeaves() {
+        try (var cluster = TestCluster.of(3, TableMachine::new)) {
+            Tables tables = on(cluster, cluster.node(1));
+            PaxosNode small = fillQuotaOfThirdVoter(cluster);
+
+            assertTrue(tryPut(tables, 0), "a replacement of the same size");
+            cluster.remove(small);
+            cluster.await("the quota has risen", () -> tryPut(tables, 10));
+        }
+    }
+
+    @Test
+    void voterThatIsDownLimitsNothingAndReturnsBeyondItsBudget() {
+        try (var cluster = TestCluster.of(3, TableMachine::new)) {
+            Tables tables = on(cluster, cluster.node(1));
+            PaxosNode small = fillQuotaOfThirdVoter(cluster);
+
+            cluster.kill(small);
+            cluster.await("the quota has risen", () -> tryPut(tables, 10));
+
+            PaxosNode returned = cluster.restart(small, TableOperationsTest::smallMachine);
+            cluster.await("n3 reports its heap", () -> reports(returned, "this node offers only 42000"));
+            assertTrue(tryPut(on(cluster, returned), 11));
+            assertTrue(tryPut(tables, 12));
+        }
+    }
+
+    @Test
+    void majorityBeyondItsBudgetsStopsTheGrowth() {
         try (var cluster = TestCluster.of(3, TableMachine::new)) {
             Tables tables = on(cluster, cluster.node(1));
             IntStream.range(0, 10).forEach(key -> assertTrue(tryPut(tables, key)));
 
-            PaxosNode small = cluster.restart(cluster.node(3), () -> new TableMachine().bytesMax(50_000));
-            cluster.await("n1 knows the quota", () -> reports(cluster.node(1), "50000 bytes, which n3 sets"));
-            cluster.await("n3 reports its heap", () -> reports(small, "this node offers only 50000"));
+            cluster.restart(cluster.node(2), TableOperationsTest::smallMachine);
+            cluster.restart(cluster.node(3), TableOperationsTest::smallMachine);
+            cluster.await("n1 knows the quota", () -> reports(cluster.node(1), "the quota of 42000 bytes"));
 
             assertFalse(tryPut(tables, 10));
-            assertTrue(tryPut(tables, 0), "a replacement of the same size");
             assertTrue(tables.<Boolean>update(rows -> rows.delete(BLOBS, 0)));
-            assertTrue(small.isReady());
-
-            cluster.remove(small);
-            cluster.await("the quota has risen", () -> tryPut(tables, 10));
         }
+    }
+
+    private static TableMachine smallMachine() {
+        return new TableMachine().bytesMax(42_000); // Four rows fit.
+    }
+
+    private static PaxosNode fillQuotaOfThirdVoter(TestCluster<TableMachine> cluster) {
+        Tables tables = on(cluster, cluster.node(1));
+        IntStream.range(0, 4).forEach(key -> assertTrue(tryPut(tables, key)));
+        PaxosNode small = cluster.restart(cluster.node(3), TableOperationsTest::smallMachine);
+        cluster.await("n1 knows the quota", () -> reports(cluster.node(1), "42000 bytes, which n3 sets"));
+        assertFalse(tryPut(tables, 10));
+        return small;
     }
 
     @Test

@@ -153,4 +153,8 @@ public record CheckedConfiguration(
                 + ", preferredLeaders=" + options.preferredLeaders().order() + ", preferredLeaderWait="
                 + Duration.ofMillis(options.preferredLeaders().waitMillis());
     }
+
+    public long electionTimeoutMaxMillis() {
+        return settings.options().timing().electionTimeoutMaxMillis();
+    }
 }

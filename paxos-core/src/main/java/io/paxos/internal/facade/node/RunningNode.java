@@ -105,6 +105,11 @@ public final class RunningNode implements RunningServer {
         runtime.fail(activity, cause);
     }
 
+    /** Stops the node for a reason that a restart with the same settings does not remove. */
+    public void stopForOperator(String reason) {
+        runtime.stopForOperator(reason);
+    }
+
     public GroupRules rules() {
         return rules;
     }

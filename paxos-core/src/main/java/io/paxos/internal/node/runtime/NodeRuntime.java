@@ -517,6 +517,11 @@ public final class NodeRuntime {
         parts.stop.fail(activity, cause);
     }
 
+    /** Stops the node because its settings do not fit the cluster. */
+    public void stopForOperator(String reason) {
+        parts.stop.failAsUnsafe(reason);
+    }
+
     /** Marks the directory as a copy, and stops the node. A host does this if one of its replicas proves to be one. */
     public void stopAsCopy(String reason) {
         parts.components.journal().markAsCopy();

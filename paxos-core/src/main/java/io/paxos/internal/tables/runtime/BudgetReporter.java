@@ -3,6 +3,7 @@ package io.paxos.internal.tables.runtime;
 
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
+import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.tables.state.BatchSender;
 import io.paxos.internal.tables.state.MemberBudgets;
 import io.paxos.internal.tables.state.TableReplica;
@@ -11,45 +12,83 @@ import io.paxos.internal.tables.state.UpdateBatch;
 import io.paxos.internal.tables.state.UpdateBatchCodec;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** Keeps this node's budget in the log, and reports a quota that is nearly used. */
+/** Keeps this node's budget in the log as the {@link BudgetRules} demand, and reports a quota that is nearly used. */
 final class BudgetReporter {
     private static final int WARNING_PERCENT = 90;
 
+    /** A member counts as down after this silence, or after two maximum election timeouts if that is longer. */
+    private static final long SILENT_MILLIS_MIN = 5_000;
+
     private final PaxosNode node;
     private final TableReplica replica;
-    private final BatchSender sender;
+    private final BatchSender limiting;
+    private final BatchSender unlimited;
+    private final long silentMillisMax;
 
-    /** Only the timer uses it. */
+    /** The sender that the log holds, if the last check has found it right. It saves each batch a check. */
+    private volatile @Nullable BatchSender settled;
+
+    // Only the timer uses these fields.
     private CompletableFuture<?> announcement = CompletableFuture.completedFuture(null);
+    private long followedMillis = UpdateRunner.nowMillis();
 
     BudgetReporter(PaxosNode node, TableReplica replica, BatchSender sender) {
         this.node = node;
         this.replica = replica;
-        this.sender = sender;
+        this.limiting = sender;
+        this.unlimited = new BatchSender(sender.node(), MemberBudgets.UNLIMITED, sender.retentionMillis());
+        long timeoutMillis = RunningServers.of(node).configuration().electionTimeoutMaxMillis();
+        this.silentMillisMax = Math.max(SILENT_MILLIS_MIN, 2 * timeoutMillis);
+    }
+
+    /** Returns the sender for the next batch. Any thread may call this. */
+    BatchSender sender() {
+        BatchSender known = settled;
+        return known != null ? known : senderBy(new BudgetRules(node.status().membership(), replica.usage()));
+    }
+
+    private BatchSender senderBy(BudgetRules rules) {
+        return rules.limitsOthers(limiting.node(), limiting.budgetBytes()) ? limiting : unlimited;
     }
 
     /**
-     * Announces the budget if the log lacks it. The leader also withdraws those of former members. If its view is
-     * outdated, the member concerned announces its budget again. Requests expire only with commands, so the leader
-     * also sends one while they contribute to a warning.
+     * Announces the budget if the log lacks it. The leader also withdraws those of former and silent members. If its
+     * view is outdated, the member concerned announces its budget again. Requests expire only with commands, so the
+     * leader also sends one while they contribute to a warning.
      *
      * @return whether the log is up to date
      */
-    boolean announceIfDue() {
+    boolean announceIfDue(long nowMillis) {
         TableUsage usage = replica.usage();
-        MemberBudgets budgets = usage.budgets();
         NodeStatus status = node.status();
-        List<Integer> departed = budgets.bytesByNode().keySet().stream()
-                .filter(id -> node.isLeader() && !isMember(status, id))
-                .toList();
-        boolean isCurrent = budgets.knows(sender) && departed.isEmpty();
-        boolean isDue = !isCurrent
-                || (usage.requestBytes() > 0 && node.isLeader() && !problems().isEmpty());
+        boolean leads = node.isLeader();
+        if (!leads) {
+            followedMillis = nowMillis;
+        }
+        var rules = new BudgetRules(status.membership(), usage);
+        BatchSender sender = senderBy(rules);
+        List<Integer> departed = leads ? rules.departed(nowMillis - followedMillis, silentMillisMax) : List.of();
+        boolean isKnown = usage.budgets().knows(sender);
+        settled = isKnown && status.isReady() ? sender : null;
+        boolean isCurrent = isKnown && departed.isEmpty();
+        boolean isDue =
+                !isCurrent || (usage.requestBytes() > 0 && leads && !problems().isEmpty());
         if (isDue && announcement.isDone() && status.isReady() && isMember(status, sender.node())) {
             announcement = node.execute(UpdateBatchCodec.encode(new UpdateBatch(sender, 0, departed, List.of())));
         }
         return isCurrent;
+    }
+
+    /** Returns why this node must stop, or null. No quota protects a node that does not limit the others. */
+    @Nullable
+    String reasonToStop() {
+        long bytes = replica.usage().bytes();
+        return unlimited.equals(settled) && bytes > replica.heapBytes() / 2
+                ? "the tables use " + bytes + " bytes, more than half of this node's heap of " + replica.heapBytes()
+                        + "; raise -Xmx. The other members continue"
+                : null;
     }
 
     private static boolean isMember(NodeStatus status, int id) {
@@ -61,9 +100,9 @@ final class BudgetReporter {
     List<String> problems() {
         TableUsage usage = replica.usage();
         long quotaBytes = usage.budgets().quotaBytes();
-        if (usage.bytes() > sender.budgetBytes()) {
+        if (usage.bytes() > limiting.budgetBytes()) {
             return List.of("the tables use " + usage.bytes() + " bytes, but this node offers only "
-                    + sender.budgetBytes() + "; raise its heap or bytesMax, or delete rows");
+                    + limiting.budgetBytes() + "; raise its heap or bytesMax, or delete rows");
         }
         if (usage.bytes() >= quotaBytes / 100 * WARNING_PERCENT) {
             return List.of(describeUse(usage, false));

@@ -45,8 +45,8 @@ public final class TableRuntime {
         this.node = node;
         this.replica = replica;
         this.reads = new ReadCaptures(replica, sender.budgetBytes());
-        this.updates = new UpdateRunner(node, replica, sender, reads, this::fail);
         this.budget = new BudgetReporter(node, replica, sender);
+        this.updates = new UpdateRunner(node, replica, budget::sender, reads, this::fail);
         this.timer = new Thread(this::runTimer, "paxos-" + node.node() + "-tables-timer");
     }
 
@@ -137,7 +137,11 @@ public final class TableRuntime {
             reads.trim(replica.usage());
             long now = UpdateRunner.nowMillis();
             if (now >= nextCheckMillis) {
-                nextCheckMillis = now + (budget.announceIfDue() ? IDLE_TICK_MILLIS : 5 * TICK_MILLIS);
+                nextCheckMillis = now + (budget.announceIfDue(now) ? IDLE_TICK_MILLIS : 5 * TICK_MILLIS);
+                String reason = budget.reasonToStop();
+                if (reason != null) {
+                    RunningServers.of(node).stopForOperator(reason);
+                }
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
             isTimerIdle = true;

@@ -46,7 +46,7 @@ final class UpdateRunner {
     private final PaxosNode node;
     private final ReadCaptures reads;
     private final TableReplica replica;
-    private final BatchSender sender;
+    private final Supplier<BatchSender> sender;
     private final CallbackDispatcher threads;
     private final Consumer<Throwable> onError;
 
@@ -62,7 +62,11 @@ final class UpdateRunner {
 
     /** @param onError receives what this class throws on its own threads, such as a lack of memory */
     UpdateRunner(
-            PaxosNode node, TableReplica replica, BatchSender sender, ReadCaptures reads, Consumer<Throwable> onError) {
+            PaxosNode node,
+            TableReplica replica,
+            Supplier<BatchSender> sender,
+            ReadCaptures reads,
+            Consumer<Throwable> onError) {
         this.reads = reads;
         this.node = node;
         this.replica = replica;
@@ -183,7 +187,7 @@ final class UpdateRunner {
         List<PendingBatch> taken = new ArrayList<>(1);
         change(() -> Optional.ofNullable(source.get()).ifPresent(taken::add));
         for (PendingBatch batch : taken) {
-            follow(batch, node.execute(batch.encode(sender), timeoutOf(batch)));
+            follow(batch, node.execute(batch.encode(sender.get()), timeoutOf(batch)));
         }
     }
 

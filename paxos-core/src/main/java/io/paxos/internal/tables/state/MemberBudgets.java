@@ -13,6 +13,9 @@ import java.util.TreeMap;
  * @param bytesByNode unmodifiable, by the number of the node's id
  */
 public record MemberBudgets(SortedMap<Integer, Long> bytesByNode) {
+    /** The budget that a member announces if it must not limit the others. */
+    public static final long UNLIMITED = Long.MAX_VALUE;
+
     /** More than the voters and learners of any cluster. */
     static final int NODES_MAX = 256;
 
@@ -39,9 +42,9 @@ public record MemberBudgets(SortedMap<Integer, Long> bytesByNode) {
         return bytesByNode.getOrDefault(sender.node(), 0L) == sender.budgetBytes();
     }
 
-    /** Returns the smallest budget, or {@link Long#MAX_VALUE} before the first batch. */
+    /** Returns the smallest budget, or {@link #UNLIMITED} before the first batch. */
     public long quotaBytes() {
-        return bytesByNode.isEmpty() ? Long.MAX_VALUE : Collections.min(bytesByNode.values());
+        return bytesByNode.isEmpty() ? UNLIMITED : Collections.min(bytesByNode.values());
     }
 
     /** Describes the quota and the node that sets it. There must be a budget. */

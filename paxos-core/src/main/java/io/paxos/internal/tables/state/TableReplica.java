@@ -28,6 +28,10 @@ public final class TableReplica implements StateMachine {
         this.heapBytes = heapBytes;
     }
 
+    public long heapBytes() {
+        return heapBytes;
+    }
+
     @Override
     public byte[] apply(Entry entry) {
         UpdateBatch batch;
