@@ -41,8 +41,8 @@ public final class KnownHosts {
     }
 
     /**
-     * Returns the IP addresses of the host. Blocks for one second at most. A slower lookup continues, and serves a later
-     * call.
+     * Returns the IP addresses of the host. Blocks for one second at most. A slower lookup continues, and serves a
+     * later call.
      *
      * @throws UnknownHostException if no lookup of this host has succeeded yet
      */

@@ -50,7 +50,7 @@ import org.slf4j.Logger;
  * </pre>
  *
  * <p>The {@linkplain ControlFrame.Welcome welcome} is the peer's acceptance of the connection. A <em>round</em> tries
- * each of the {@link PeerAddresses} once. It looks up each host again in the {@link KnownHosts}, and tries all of its IP
+ * each of the {@link PeerAddresses} once. It asks the {@link KnownHosts} for each host, and tries all of its IP
  * addresses. In mode {@link TlsMode#OPTIONAL}, a rejected TLS attempt is followed by a plain one to the same address.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channelInactive handles a failed write or close
