@@ -814,8 +814,8 @@ public final class NodeBuilder {
 
     /**
      * Limits the votes (accepted proposals) that a node holds for slots that it does not know as chosen. Their
-     * total size is also limited to 128 full batches. At either limit, the node casts no further votes. Default: eight
-     * times {@link #alpha}, and at least 8,192. Minimum: twice {@code alpha}.
+     * total size is also limited to an eighth of the heap, from 16 to 128 full batches. At either limit, the node casts
+     * no further votes. Default: eight times {@link #alpha}, and at least 8,192. Minimum: twice {@code alpha}.
      */
     public NodeBuilder openVotesMax(int votes) {
         this.openVotesMax = votes;

@@ -299,7 +299,8 @@ final class NodeSetup {
                 leaderPendingBytesMax,
                 pageBytesMax,
                 builder.pageSlotsMax,
-                openVotesMax);
+                openVotesMax,
+                derived.openVotesBytesMax());
     }
 
     private static LeaseTerms leases(NodeBuilder builder, Timing timing) {

@@ -14,8 +14,9 @@ import io.paxos.internal.base.AllowedRange;
  * @param pageBytesMax size of a page: one message with votes for a candidate, values for a lagging member, or forwarded
  *     commands; at least {@code batchBytesMax}
  * @param pageSlotsMax slots in a page
- * @param openVotesMax votes that an acceptor holds above its commit index; further accepts are dropped. Their total
- *     size is also limited to 128 full batches, or 16 on a witness
+ * @param openVotesMax votes that an acceptor holds above its commit index; further accepts are dropped
+ * @param openVotesBytesMax total size of those votes. It is adjusted to between 16 and 128 full batches, and a witness
+ *     uses 16. The votes stay in memory, and a member that fetches a snapshot keeps voting while its index is stalled
  */
 public record ProtocolLimits(
         int inFlightSlotsMax,
@@ -24,7 +25,13 @@ public record ProtocolLimits(
         long pendingBytesMax,
         int pageBytesMax,
         int pageSlotsMax,
-        int openVotesMax) {
+        int openVotesMax,
+        long openVotesBytesMax) {
+
+    /** The range of {@link #openVotesBytesMax}, in full batches. The minimum holds the open slots of two leaders. */
+    private static final long VOTE_BATCHES_MIN = 16;
+
+    private static final long VOTE_BATCHES_MAX = 128;
 
     /** 64 slots in flight, batches of 1 MiB and 4,096 commands, 32 MiB pending, pages of 2 MiB and 1,024 slots. */
     public static final ProtocolLimits DEFAULT =
@@ -38,6 +45,28 @@ public record ProtocolLimits(
         AllowedRange.require("pageBytesMax", pageBytesMax, batchBytesMax, 128 << 20);
         AllowedRange.require("pageSlotsMax", pageSlotsMax, 1, 65_536);
         AllowedRange.require("openVotesMax", openVotesMax, inFlightSlotsMax, 1 << 20);
+        openVotesBytesMax =
+                Math.clamp(openVotesBytesMax, VOTE_BATCHES_MIN * batchBytesMax, VOTE_BATCHES_MAX * batchBytesMax);
+    }
+
+    /** Creates the limits for a heap that holds the most votes. */
+    public ProtocolLimits(
+            int inFlightSlotsMax,
+            int batchBytesMax,
+            int batchCommandsMax,
+            long pendingBytesMax,
+            int pageBytesMax,
+            int pageSlotsMax,
+            int openVotesMax) {
+        this(
+                inFlightSlotsMax,
+                batchBytesMax,
+                batchCommandsMax,
+                pendingBytesMax,
+                pageBytesMax,
+                pageSlotsMax,
+                openVotesMax,
+                Long.MAX_VALUE);
     }
 
     /**
@@ -46,14 +75,5 @@ public record ProtocolLimits(
      */
     public long inFlightBytesMax() {
         return 8L * batchBytesMax;
-    }
-
-    /**
-     * Maximum total size of an acceptor's votes above its known-chosen prefix (Raft: commit index). Further accepts are
-     * dropped. These votes stay in memory until the prefix passes them. A member that fetches a snapshot keeps voting
-     * while its prefix is stalled, so it could otherwise run out of memory.
-     */
-    public long openVotesBytesMax() {
-        return 128L * batchBytesMax;
     }
 }

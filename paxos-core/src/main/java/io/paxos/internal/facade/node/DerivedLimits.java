@@ -36,6 +36,11 @@ public record DerivedLimits(int batchBytesMax, int alpha, long heapBytes) {
         return Math.max(ProtocolLimits.DEFAULT.openVotesMax(), Math.max(8 * alpha, inFlightSlotsMax));
     }
 
+    /** A member that catches up holds its votes besides its queues. */
+    public long openVotesBytesMax() {
+        return heapBytes / QUEUE_HEAP_DIVISOR;
+    }
+
     public long inboxBytesMax(int pageBytesMax) {
         return Math.max(queueBytes(), 2L * pageBytesMax);
     }

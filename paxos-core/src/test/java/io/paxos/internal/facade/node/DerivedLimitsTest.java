@@ -3,6 +3,7 @@ package io.paxos.internal.facade.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.internal.protocol.ProtocolLimits;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,17 @@ class DerivedLimitsTest {
     void theQueuesShrinkWithTheHeap() {
         assertEquals(List.of(2L, 32L, 16L, 16L, 16L, 4L), mebibytesOf(MIB, 128 * MIB));
         assertEquals(List.of(2L, 32L, 16L, 4L, 4L, 2L), mebibytesOf(MIB, 16 * MIB));
+    }
+
+    @Test
+    void theVotesOfAMemberThatCatchesUpShrinkWithTheHeap() {
+        assertEquals(
+                List.of(16L, 16L, 64L, 128L, 128L),
+                LongStream.of(64, 128, 512, 1_024, 8_192)
+                        .map(heap -> new DerivedLimits(MIB, 1_024, heap * MIB).openVotesBytesMax())
+                        .mapToObj(bytes -> new ProtocolLimits(64, MIB, 1, MIB, MIB, 1, 64, bytes))
+                        .map(limits -> limits.openVotesBytesMax() / MIB)
+                        .toList());
     }
 
     @Test
