@@ -171,6 +171,41 @@ class AutoJoinTest {
     }
 
     @Test
+    void theVotersNameALearnerThatIsDown() {
+        cluster.startAll();
+        PaxosNode fourth = startEmpty(4, "n1,n2,n3,n4");
+        PaxosNode leader = cluster.leader();
+        var asLearner = MembershipChange.from(leader.status().membership()).addLearner(fourth.node());
+        assertInstanceOf(
+                MembershipOutcome.Done.class,
+                leader.changeMembership(asLearner, TIMEOUT).join());
+
+        cluster.kill(fourth);
+
+        cluster.nodes().forEach(voter -> awaitReason(voter, "learners [n4] cannot be reached: start them, or run"));
+    }
+
+    @Test
+    void aNodeWithoutJoinIsNotAdvisedToTurnItOff() {
+        cluster.startAll();
+        PaxosNode fourth = startEmpty(4, "n1,n2,n3,n4");
+
+        awaitReason(fourth, "waits for its admission");
+        awaitReason(fourth, "If that cluster no longer exists, stop all nodes, and empty all their directories");
+    }
+
+    @Test
+    void nodesWithoutAMajorityOfDirectoriesSayHowToStartAfresh() {
+        write(cluster.startAll().leader(), "a");
+        cluster.stop(cluster.node(2));
+        cluster.stop(cluster.node(3));
+        startEmpty(2, "n1,n2,n3");
+        PaxosNode empty = startEmpty(3, "n1,n2,n3");
+
+        awaitReason(empty, "stop all nodes, and empty all their directories at once");
+    }
+
+    @Test
     void theVotersReportANewDirectoryThatLacksTheSetting() {
         write(cluster.startAll().leader(), "a");
         cluster.kill(cluster.node(3));

@@ -279,9 +279,10 @@ class ClientSessionsTest {
             boolean wasVoter = cluster.node(1).status().membership().voters().contains(new NodeId(odd));
             List<String> expected = wasVoter
                     ? List.of("voters [n" + odd + "] cannot be reached: start them, or check the network")
-                    : List.of();
+                    : List.of("learners [n" + odd + "] cannot be reached: start them, or run `member remove` for each"
+                            + " that no longer exists");
             eventually(
-                    "only the stopped voter is reported",
+                    "only the stopped member is reported",
                     () -> cluster.node(1).health().reasons().equals(expected));
         }
     }

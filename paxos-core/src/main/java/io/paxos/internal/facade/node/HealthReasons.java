@@ -176,7 +176,8 @@ public final class HealthReasons {
         }
         if (!cluster.replacedVoters().isEmpty()) {
             reason += "; voters " + cluster.replacedVoters() + " run on new directories and have no vote"
-                    + ". If the others are no quorum, mount the old directories, or restore the cluster";
+                    + ". If the others are no quorum, mount the old directories, or restore the cluster. To give up"
+                    + " the data instead, stop all nodes, and empty all their directories at once";
         }
         return reason;
     }
@@ -246,7 +247,10 @@ public final class HealthReasons {
         }
         if (mode.isAutomatic() && cluster.membership() == null) {
             return PlanMismatch.awaitsAdmission(status.node()) + "; asking " + status.waitingFor()
-                    + ". If no cluster exists yet, turn off join and delete this directory, which can only join one";
+                    + (mode.mayFound()
+                            ? ". If that cluster no longer exists, stop all nodes, and empty all their directories"
+                            : ". If no cluster exists yet, turn off join and delete this directory, which can only"
+                                    + " join one");
         }
         if (mode.mayJoin() && cluster.membership() == null) {
             return "waits to be added: run `" + command + " add " + status.node() + " HOST:PORT"

@@ -3,6 +3,7 @@ package io.paxos.internal.facade.node;
 
 import static io.paxos.internal.protocol.PlanMismatch.JOIN_ADVICE;
 
+import io.paxos.MembershipStatus;
 import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.protocol.PlanMismatch;
@@ -83,6 +84,17 @@ public record MemberChecks(NodeId self, FoundingPlan plan, Transport transport) 
             sentences.add("voters " + silent + " cannot be reached: start them, or check the network");
         }
         return sentences;
+    }
+
+    /** On a voter, returns a sentence that names the learners that the transport cannot reach, if there are any. */
+    List<String> unreachableLearners(MembershipStatus membership) {
+        List<NodeId> silent = membership.learners().stream()
+                .filter(learner -> !transport.isReachable(learner))
+                .toList();
+        return silent.isEmpty() || !membership.voters().contains(self)
+                ? List.of()
+                : List.of("learners " + silent + " cannot be reached: start them, or run `member remove` for each that"
+                        + " no longer exists");
     }
 
     /** Returns why the node cannot start on a directory that belongs to no cluster yet, or null if it can. */

@@ -324,6 +324,10 @@ public final class RunningNode implements RunningServer {
         problems.addAll(ProblemCode.WITNESS.problems(runtime.witnessProblems()));
         problems.addAll(ProblemCode.CONFIGURATION.problems(UnknownNodes.ofNode(configuration, status.membership())));
         runtime.settingDifferences().forEach(each -> problems.add(ProblemCode.CONFIGURATION.problem(each.describe())));
+        if (isLive && !isHosted) { // A host names the silent hosts itself.
+            problems.addAll(ProblemCode.UNREACHABLE.problems(
+                    MemberChecks.of(configuration).unreachableLearners(status.membership())));
+        }
         problems.addAll(isLive ? runtime.autoJoinProblems() : List.of());
         return new HealthReport(isLive, status.isReady(), problems);
     }

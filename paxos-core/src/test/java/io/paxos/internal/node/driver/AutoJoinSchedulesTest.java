@@ -3,15 +3,22 @@ package io.paxos.internal.node.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.node.driver.AutoJoinCluster.Pod;
+import io.paxos.internal.node.driver.member.ChangeOutcome;
+import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.protocol.ReplicaStatus;
+import io.paxos.internal.protocol.StartMode;
 import io.paxos.model.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -352,5 +359,132 @@ class AutoJoinSchedulesTest {
 
         assertTrue(cluster.voters().contains(healthy.directory));
         assertFalse(cluster.voters().contains(stalled.directory));
+    }
+
+    /** Lists five nodes on three voters, and returns the new ones at the moment at which they become learners. */
+    private List<Pod> beginGrowth(List<Pod> voters) {
+        restartInTurn(voters, FIVE);
+        List<Pod> joining = List.of(start(4, FIVE), start(5, FIVE));
+        runUntil(() -> !learners().isEmpty());
+        assertEquals(AutoJoinCluster.ids(4, 5), learners());
+        return joining;
+    }
+
+    private void restartInTurn(List<Pod> voters, List<NodeId> list) {
+        for (Pod voter : voters) {
+            cluster.restart(voter, list);
+            cluster.run(2_000);
+        }
+    }
+
+    private void runUntil(BooleanSupplier condition) {
+        for (long end = cluster.nowMillis + 20_000; !condition.getAsBoolean(); cluster.tick()) {
+            assertTrue(cluster.nowMillis < end, "the condition never holds");
+        }
+    }
+
+    private List<NodeId> learners() {
+        return cluster.history.current().learners();
+    }
+
+    private ChangeOutcome change(Pod through, UnaryOperator<MembershipEdits> edits) {
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        var request =
+                edits.apply(MembershipEdits.basedOn(cluster.history.current().version()));
+        through.process.driver.changeMembership(request, 10_000, outcomes::add);
+        runUntil(() -> !outcomes.isEmpty());
+        return outcomes.getFirst();
+    }
+
+    @Test
+    void anAbandonedGrowthLeavesNoLearner() {
+        List<Pod> voters = found(THREE);
+        beginGrowth(voters).forEach(cluster::delete);
+        cluster.run(10_000);
+        assertEquals(AutoJoinCluster.ids(4, 5), learners());
+
+        restartInTurn(voters, THREE);
+        cluster.run(6_000);
+
+        assertEquals(List.of(), learners());
+        assertTrue(cluster.hasSettledOn(voters));
+    }
+
+    @Test
+    void anAbandonedGrowthCanBeginAgainOnTheSameDirectories() {
+        List<Pod> voters = found(THREE);
+        List<Pod> joining = beginGrowth(voters);
+        cut(joining, voters);
+        restartInTurn(voters, THREE);
+        cluster.cuts.clear();
+        cluster.run(8_000);
+        assertEquals(List.of(), learners());
+
+        restartInTurn(voters, FIVE);
+        cluster.run(15_000);
+
+        assertTrue(cluster.hasSettledOn(cluster.pods));
+    }
+
+    @Test
+    void aLearnerOfTheOperatorStaysAlsoIfItWasListed() {
+        List<Pod> voters = found(THREE);
+        Pod reader = start(4, THREE);
+        cluster.restart(reader, THREE, StartMode.JOIN);
+        assertInstanceOf(
+                ChangeOutcome.Done.class, change(voters.getFirst(), edits -> edits.addLearner(reader.node(), "")));
+        restartInTurn(voters, AutoJoinCluster.ids(1, 2, 3, 4));
+        restartInTurn(voters, THREE);
+        cluster.run(65_000);
+
+        cluster.delete(reader);
+        cluster.run(10_000);
+
+        assertEquals(List.of(reader.node()), learners());
+    }
+
+    @Test
+    void aDemotedVoterStays() {
+        List<Pod> voters = found(FIVE);
+        NodeId last = voters.getLast().node();
+        assertInstanceOf(
+                ChangeOutcome.Done.class,
+                change(voters.getFirst(), edits -> edits.demote(last).forced()));
+        restartInTurn(voters.subList(0, 4), AutoJoinCluster.ids(1, 2, 3, 4));
+        cluster.run(10_000);
+
+        assertEquals(List.of(last), learners());
+    }
+
+    @Test
+    void aDeadVoterIsRemovedWithOneCommandAndMayJoinAgain() {
+        List<Pod> voters = found(THREE);
+        NodeId dead = voters.getLast().node();
+        assertInstanceOf(ChangeOutcome.Refused.class, change(voters.getFirst(), edits -> edits.remove(dead)));
+
+        cluster.delete(voters.getLast());
+
+        assertInstanceOf(ChangeOutcome.Done.class, change(voters.getFirst(), edits -> edits.remove(dead)));
+        assertTrue(cluster.hasSettledOn(voters.subList(0, 2)));
+        start(3, THREE);
+        cluster.run(10_000);
+        assertTrue(cluster.hasSettledOn(cluster.pods));
+    }
+
+    @Test
+    void anOldDirectoryThatReturnsDuringItsReplacementKeepsItsVote() {
+        List<Pod> voters = found(THREE);
+        Pod old = voters.getLast();
+        old.process = null;
+        Pod successor = start(3, THREE);
+        runUntil(() -> cluster.running().stream().anyMatch(pod -> !pod.process.admissions.isEmpty()));
+        cut(List.of(successor), voters);
+
+        cluster.restart(old, THREE);
+        cluster.run(1_500);
+        cluster.cuts.clear();
+        cluster.run(8_000);
+
+        assertEquals(voters.stream().map(pod -> pod.directory).toList(), cluster.voters());
     }
 }

@@ -163,6 +163,22 @@ class FailureKeeperTest implements Application, TaskApplier.Owner {
         assertEquals(FailureNotice.Kind.FAILED_IN_REPLAY, applier.failureMemory.promise(SKIP));
     }
 
+    /** An earlier process may have applied the later command, and may have acknowledged it. */
+    @Test
+    void aFailureInAReplayMakesNoLaterCommandNew() throws IOException {
+        long earlierBoot = SoleVoter.BOOT - 1;
+        List<Command> replayed = List.of(
+                new Command(Command.Kind.SESSION_OPEN, SoleVoter.SESSION, earlierBoot, 1, 0, new byte[0]),
+                new Command(Command.Kind.COMMAND, SoleVoter.SESSION, earlierBoot, 2, 0, new byte[0]));
+        failing = new Position(1, 1);
+        applier.failureMemory.use(FailurePolicy.WAIT);
+        run(new ApplyTask.Slots(
+                List.of(new Proposal(1, new Ballot(1, SoleVoter.SELF), new Batch(0, 0, 0, replayed).encode()))));
+
+        assertFalse(FailureFile.readFrom(directory).failure().isNew());
+        assertEquals(FailureNotice.Kind.FAILED_IN_REPLAY, applier.failureMemory.promise(SKIP));
+    }
+
     /** The comparison of states would otherwise repeat its last hash, and miss a step that has modified its input. */
     @Test
     void aFailedCallCountsAsAChangeOfTheState() throws IOException {

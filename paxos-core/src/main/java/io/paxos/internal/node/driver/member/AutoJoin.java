@@ -6,6 +6,7 @@ import io.paxos.internal.base.health.ProblemCode;
 import io.paxos.internal.message.Message.Declaration;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.model.Membership;
+import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.FrameSender;
 import io.paxos.internal.node.driver.LeaderMonitor;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The leader withdraws its request when the plan changes. Suppose that C's new directory needs minutes to catch up,
  * and the old one returns meanwhile. The old one then keeps its vote.
  *
+ * <p>Each voter requests the removal of the {@link AbandonedJoins} that it knows. The leader may have restarted last,
+ * and then knows none.
+ *
  * <p>Any thread may call {@link #problems}. Only the driver's thread calls the others.
  */
 public final class AutoJoin {
@@ -49,6 +53,7 @@ public final class AutoJoin {
     private final FutureVoters futureVoters;
     private final Timing timing;
     private final Declarations declarations;
+    private final AbandonedJoins abandoned;
 
     /** The voters that this node declares. Empty without automatic joins. */
     private List<NodeId> declared = List.of();
@@ -59,6 +64,7 @@ public final class AutoJoin {
     private long dueMillis = Long.MIN_VALUE;
     private List<MemberId> admitting = List.of();
     private @Nullable MembershipEdits openRequest;
+    private @Nullable MembershipEdits openRemoval;
     private @Nullable Problem obstacle;
     private long obstacleEndMillis;
     private volatile List<Problem> problems = List.of();
@@ -85,6 +91,7 @@ public final class AutoJoin {
         this.futureVoters = futureVoters;
         this.timing = timing;
         this.declarations = new Declarations(timing);
+        this.abandoned = new AbandonedJoins(declarations, ports::isReachable);
     }
 
     /** Turns automatic joins on. Call it before the first iteration. */
@@ -138,6 +145,7 @@ public final class AutoJoin {
         boolean leads = leaderMonitor.isSelfElected();
         AutoJoinPlan plan = leads || followsLog ? newPlan() : null;
         follow(leads ? plan : null);
+        removeAbandoned(plan != null, nowMillis);
         if (plan != null) {
             found.addAll(plan.problems());
         }
@@ -202,6 +210,31 @@ public final class AutoJoin {
         }
     }
 
+    /** @param isCurrent whether this node's membership is current */
+    private void removeAbandoned(boolean isCurrent, long nowMillis) {
+        MemberTable table = members.table();
+        if (table == null) {
+            return;
+        }
+        Membership current = table.history().current();
+        MembershipEdits wanted = null;
+        List<NodeId> learners = abandoned.update(table, nowMillis);
+        if (!learners.isEmpty() && isCurrent && current.isVoter(self)) {
+            wanted = MembershipEdits.basedOn(current.version());
+            for (NodeId learner : learners) {
+                wanted = wanted.remove(learner);
+            }
+        }
+        if (openRemoval != null && !openRemoval.equals(wanted)) {
+            changes.withdraw(openRemoval);
+            openRemoval = null;
+        }
+        if (wanted != null && openRemoval == null) {
+            openRemoval = wanted;
+            changes.add(wanted, requestMillis(), outcome -> openRemoval = null);
+        }
+    }
+
     private void onOutcome(ChangeOutcome outcome) {
         openRequest = null;
         if (outcome instanceof ChangeOutcome.Open open) {
@@ -211,7 +244,7 @@ public final class AutoJoin {
         }
     }
 
-    /** Refuses an operator's request that takes the vote from a node which would then be admitted again. */
+    /** Refuses an operator's request that takes the vote from a running node which would then be admitted again. */
     ChangeOutcome.@Nullable Refused refusalOf(MembershipEdits request) {
         if (declared.isEmpty() || request.force() || members.table() == null) {
             return null;
@@ -224,12 +257,21 @@ public final class AutoJoin {
                 .filter(Objects::nonNull)
                 .toList();
         return leaving.stream()
+                .filter(this::runs)
                 .filter(node -> staying.isEmpty()
                         ? declared.contains(node)
                         : staying.stream().allMatch(by -> by.lists(node)))
                 .findFirst()
                 .map(ChangeMessages::stillDeclared)
                 .orElse(null);
+    }
+
+    /** The lists of a dead voter's peers cannot change first, because each restart would take the majority away. */
+    private boolean runs(NodeId node) {
+        return node.equals(self.node())
+                || (ports.isReachable(node)
+                        && (declarations.isHeardByAVoter(node)
+                                || !declarations.runningAs(node).isEmpty()));
     }
 
     private static List<NodeId> leavingVoters(MembershipEdits request, Membership current) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Voters are replaced one at a time. A directory that has caught up goes first, so a stalled one delays no other.
  *   <li>A new node gets a vote once every voter runs and lists it.
  *   <li>While a listed node is missing, the voters grow only to an odd number. An even one tolerates no more failures.
- *   <li>No node is removed.
+ *   <li>No voter is removed.
  * </ul>
  */
 final class AutoJoinPlan {

@@ -57,7 +57,7 @@ final class ChangeMessages {
         return new Refused(
                 Reason.INVALID,
                 "the other voters list " + node + ", so an automatic join would add it again: first take it out of"
-                        + " their configured members, and restart them");
+                        + " their configured members, and restart them. A voter that is down can be removed at once");
     }
 
     static Open forgotten(MembershipEdits request, Membership current) {

@@ -43,7 +43,7 @@ final class Declarations {
         this.timeoutMillis = timing.electionTimeoutMaxMillis();
     }
 
-    private long silenceMillis() {
+    long silenceMillis() {
         return SILENT_TIMEOUTS * timeoutMillis;
     }
 
