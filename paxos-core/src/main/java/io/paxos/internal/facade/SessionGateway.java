@@ -5,6 +5,7 @@ import io.paxos.ClientGateway;
 import io.paxos.LogReader;
 import io.paxos.ReadLevel;
 import io.paxos.internal.model.Command;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.session.SessionCensus;
 import io.paxos.internal.session.SessionReceiver;
 import io.paxos.internal.transport.TransportExtensions;
@@ -41,6 +42,11 @@ public interface SessionGateway extends ClientGateway {
     /** Returns the id that distinguishes clusters of one name, or {@link FoundingId#NONE} while it is unknown. */
     default FoundingId founding() {
         return FoundingId.NONE;
+    }
+
+    /** Returns the epochs of the log. They cover the slot of each result and answer that the node has reported. */
+    default EpochList epochs() {
+        return EpochList.UNKNOWN;
     }
 
     /** Returns the node's id. */

@@ -8,6 +8,7 @@ final class SwitchMutants {
 
     private static final String LEADER = "FormatSwitchTest#";
     private static final String LOG = "SwitchedLogTest#";
+    private static final String EPOCHS = "EpochsInTablesTest#";
     private static final String SCRIPTED = "that test needs no seed";
 
     private SwitchMutants() {}
@@ -35,6 +36,15 @@ final class SwitchMutants {
                                 "FormatSection.write(usesNewFormats, out);\n            sessions.",
                                 "sessions.")
                         .caughtBy(LOG + "theChildOfASplitInheritsTheSwitch", SCRIPTED),
+                Mutant.of("snapshot-forgets-epochs", "R6", "a client accuses a replica that has loaded a snapshot")
+                        .in("ReplicatedTables", "tables.epochs = epochs;", "")
+                        .caughtBy(EPOCHS + "aReplicaContinuesTheEpochsOfASnapshot", SCRIPTED),
+                Mutant.of("leader-keeps-epoch", "S20", "a client misses a rewind that a new leader has refilled")
+                        .in("EpochList", " && (previous & OF_NO_OPS) == kind", "")
+                        .caughtBy(EPOCHS + "theFirstSlotOfANewLeaderRevealsARewind", SCRIPTED),
+                Mutant.of("epoch-ignores-process", "S20", "two starts on one snapshot look like one history")
+                        .in("EpochList", "mark = mix(mark, part);", "")
+                        .caughtBy(EPOCHS + "twoStartsOnOneSnapshotDifferByTheirProcessesFromThenOn", SCRIPTED),
                 Mutant.of("old-log-gets-new-rules", "C1", "a replay fails at a half command from before the switch")
                         .in("CurrentSlot", "if (tables.usesNewFormats) {", "if (number > 0) {")
                         .caughtBy(LOG + "aCommandBeforeTheSwitchKeepsItsFirstHalf", SCRIPTED),

@@ -16,6 +16,7 @@ import io.paxos.internal.group.exchange.ExchangeTables;
 import io.paxos.internal.group.exchange.ExchangeValidator;
 import io.paxos.internal.host.relay.RelayedExchange;
 import io.paxos.internal.model.Command;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.node.apply.NodeAddress;
 import io.paxos.internal.node.runtime.request.ClientSessions;
 import io.paxos.internal.session.SessionCensus;
@@ -97,6 +98,11 @@ public final class NodeClientGateway implements SessionGateway {
     @Override
     public FoundingId founding() {
         return node.runtime().status().replica().founding();
+    }
+
+    @Override
+    public EpochList epochs() {
+        return node.runtime().epochs();
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.paxos.internal.node.apply;
 import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.store.ResultBatches;
@@ -27,6 +28,12 @@ public final class AppliedState {
     /** Unlike the tables, it stays set while a rebuild repeats the slots before the switch. */
     private volatile boolean hasPassedSwitch;
 
+    /** The longest list of epochs that the tables have had. A rebuild shortens theirs, while answers are in flight. */
+    private EpochList latestEpochs = EpochList.EMPTY;
+
+    private volatile EpochList publishedEpochs = EpochList.EMPTY;
+    private boolean keepsEpochs = true;
+
     /** Null unless the state lives in a store. */
     private @Nullable ResultBatches stored;
 
@@ -49,6 +56,12 @@ public final class AppliedState {
     public void useClock(CommitClock shared) {
         clock = shared;
         shared.observe(tables.commitMicros);
+    }
+
+    /** Keeps and reports no epochs, on a witness or on all replicas of a simulated log. Call it before any slot. */
+    public void omitEpochs() {
+        keepsEpochs = false;
+        publishedEpochs = EpochList.UNKNOWN;
     }
 
     // ---- slots -------------------------------------------------------------------------------------------------
@@ -82,6 +95,26 @@ public final class AppliedState {
             case NO_OP, TICK, SESSION_OPEN, SESSION_CLOSE -> false;
             case MEMBERSHIP, MEMBERSHIP_COMPLETE, FEATURE_LEVEL, NODE_ADDRESS -> false;
         };
+    }
+
+    /** Adds the slot that has begun to the epochs, before any of its results can leave. */
+    void advanceEpochs(long slot, Batch batch) {
+        if (tables.usesNewFormats && keepsEpochs && !isInOldLog) {
+            tables.epochs = tables.epochs.after(slot, batch);
+        }
+        publishEpochs(slot);
+    }
+
+    private void publishEpochs(long slot) {
+        if (tables.epochs.lastFirstSlot() > latestEpochs.lastFirstSlot()) {
+            latestEpochs = tables.epochs;
+        }
+        // Reads already see the slots of a store, while the tables still replay them.
+        boolean isBehindReads = stored != null && slot < stored.storeSlot();
+        EpochList epochs = isBehindReads || !keepsEpochs ? EpochList.UNKNOWN : latestEpochs;
+        if (!epochs.equals(publishedEpochs)) {
+            publishedEpochs = epochs;
+        }
     }
 
     void endSlot(long slot) {
@@ -119,6 +152,7 @@ public final class AppliedState {
         if (tables.usesNewFormats) {
             hasPassedSwitch = true;
         }
+        publishEpochs(slot);
         stateReplacements++;
         isInOldLog = false;
         clock.observe(tables.commitMicros);
@@ -174,6 +208,11 @@ public final class AppliedState {
     /** Returns whether this process has applied the switch to the formats of version 0.7. Any thread may call this. */
     public boolean usesNewFormats() {
         return hasPassedSwitch;
+    }
+
+    /** Returns the epochs, which cover the slot of each earlier result and answer. Any thread may call this. */
+    public EpochList epochs() {
+        return publishedEpochs;
     }
 
     public @Nullable MembershipHistory history() {

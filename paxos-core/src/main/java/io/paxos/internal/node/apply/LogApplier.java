@@ -89,6 +89,9 @@ public final class LogApplier {
         this.commands = new CommandApplier(rules, currentSlot, ownAttachment, attached, release);
         this.digests = new DigestRecorder(application, events, release, digestSlots, isWitness);
         this.snapshots = new StateSnapshots(this);
+        if (isWitness) {
+            state.omitEpochs();
+        }
     }
 
     /** Call this before the first slot. Otherwise all results of the own session wait for their report. */
@@ -221,6 +224,7 @@ public final class LogApplier {
         if (isWitness) {
             commands.applyToMembers(batch.commands());
         } else {
+            state.advanceEpochs(slot, batch);
             commands.applyAll(batch.commands());
         }
         endBatch(proposal, batch, tape != null);

@@ -5,12 +5,14 @@ import io.paxos.internal.base.admission.AgreedReleaseException;
 import io.paxos.internal.base.admission.ReleaseCodec;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.Command;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.failure.MissedSkipException;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.session.SessionTable;
 import io.paxos.internal.snapshot.CommitTimeSection;
+import io.paxos.internal.snapshot.EpochSection;
 import io.paxos.internal.snapshot.FormatSection;
 import io.paxos.model.NodeId;
 import java.io.ByteArrayInputStream;
@@ -49,6 +51,9 @@ public final class ReplicatedTables {
     /** Whether the log has switched to the formats and rules of version 0.7. That is permanent. */
     boolean usesNewFormats;
 
+    /** Empty until the switch. A restored log and the child of a split begin their own list. */
+    EpochList epochs = EpochList.EMPTY;
+
     /** The calls that this state leaves out, although the slots that decide that are still to come. */
     final List<Skip> unconfirmedSkips = new ArrayList<>(0);
 
@@ -75,6 +80,7 @@ public final class ReplicatedTables {
         long commitMicros = CommitTimeSection.read(sections);
         int agreedRelease = ReleaseCodec.readSection(sections);
         boolean usesNewFormats = FormatSection.read(sections);
+        EpochList epochs = EpochSection.read(sections);
         List<Skip> unconfirmedSkips = SkipCodec.readSection(sections);
         byte[] rest =
                 sections.position() == 0 ? encoded : Arrays.copyOfRange(encoded, sections.position(), encoded.length);
@@ -83,6 +89,7 @@ public final class ReplicatedTables {
         tables.commitMicros = commitMicros;
         tables.agreedRelease = agreedRelease;
         tables.usesNewFormats = usesNewFormats;
+        tables.epochs = epochs;
         tables.unconfirmedSkips.addAll(unconfirmedSkips);
         tables.members = withMembers ? MemberTableCodec.read(rest) : null;
         return tables;
@@ -129,6 +136,7 @@ public final class ReplicatedTables {
         CommitTimeSection.write(commitMicros, out);
         ReleaseCodec.writeSection(agreedRelease, out);
         FormatSection.write(usesNewFormats, out);
+        EpochSection.write(epochs, out);
         SkipCodec.writeSection(unconfirmedSkips, out);
         if (members != null) {
             MemberTableCodec.write(members, out);

@@ -3,6 +3,7 @@ package io.paxos.internal.node.apply;
 
 import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.admission.AgreedReleaseException;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoreBase;
@@ -181,6 +182,7 @@ public final class StateSnapshots {
         integrity.beginChange();
         state.enterOldLog();
         state.load(encoded.length == 0 ? ReplicatedTables.reset(rules) : decodeTables(encoded, false), timeMillis);
+        state.tables().epochs = EpochList.EMPTY;
     }
 
     void continueAfter(long slot, long snapshotChain) {

@@ -4,6 +4,7 @@ package io.paxos.internal.node.runtime;
 import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.AppliedReport;
@@ -154,6 +155,10 @@ public final class ApplyWorker implements SerialTask, TaskApplier.Owner {
 
     public boolean usesNewFormats() {
         return logApplier.state().usesNewFormats();
+    }
+
+    public EpochList epochs() {
+        return logApplier.state().epochs();
     }
 
     public int agreedRelease() {

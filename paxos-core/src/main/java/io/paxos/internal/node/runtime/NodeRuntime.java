@@ -8,6 +8,7 @@ import io.paxos.internal.base.health.Problem;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.journal.JournalDamage;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.apply.InFlightGuard;
 import io.paxos.internal.node.apply.ReadTask;
@@ -139,6 +140,11 @@ public final class NodeRuntime {
     /** Returns whether this node has applied the switch to the formats of version 0.7. */
     public boolean usesNewFormats() {
         return parts.applyWorker.usesNewFormats();
+    }
+
+    /** Returns the epochs of the applied log. */
+    public EpochList epochs() {
+        return parts.applyWorker.epochs();
     }
 
     /** Returns the agreed release of the applied log. */

@@ -186,7 +186,8 @@ class SwitchedLogTest {
         log.apply(List.of(new Proposal(1, new Ballot(1, SELF), batch)));
 
         assertEquals(batch, new Batch(0, 1_000, NEW, List.of(Command.noOp())).encode());
-        assertArrayEquals(tables, log.snapshots().encodeTables());
+        assertArrayEquals(tables, restoredFrom(tables).snapshots().encodeTables());
+        assertTrue(log.state().usesNewFormats());
         assertTrue(restoredFrom(tables).state().usesNewFormats());
     }
 

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,9 +12,13 @@ import io.paxos.HoldResult;
 import io.paxos.LogTrimmedException;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
+import io.paxos.internal.model.Batch;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.model.HoldName;
 import io.paxos.internal.node.client.NodeLimits;
 import io.paxos.internal.session.SessionResult;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
@@ -28,6 +33,7 @@ import io.paxos.transport.netty.internal.client.NodeLink;
 import io.paxos.transport.netty.internal.client.PendingRead;
 import io.paxos.transport.netty.internal.client.ReaderBinding;
 import io.paxos.transport.netty.internal.client.RemoteWatch;
+import io.paxos.transport.netty.internal.client.RewindVerdict;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LogStatus;
@@ -39,6 +45,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -53,7 +60,7 @@ class LogClientTest {
 
     private final ClientSettings settings =
             PaxosClient.builder().address("127.0.0.1", 1).toSettings();
-    private final long nowMillis = settings.nowMillis();
+    private long nowMillis = settings.nowMillis();
     private final long deadlineMillis = nowMillis + 600_000;
     private final List<RecordingLink> links = new ArrayList<>();
     private final List<String> sent = new ArrayList<>();
@@ -201,64 +208,102 @@ class LogClientTest {
         assertEquals(List.of(6L, 7L), List.of(before.join().slot(), after.join().slot()));
     }
 
-    /** Lets the only node confirm the sequences up to 2, and reconnects to it. */
-    private SessionId reconnectAfterACommand() {
-        openNextNode(false);
-        submit();
-        SessionId session = links.getFirst().attached.getFirst();
-        report(session, 2, 0);
-        var result = new SessionResult(2, SessionResult.Status.APPLIED, new Position(10, 0), BYTES);
-        client.onMessage(0, new ClientMessage.Results(session, List.of(result)));
-        client.onClosed(0);
-        client.onOpened(0);
-        flush();
-        return session;
+    /** Lets a node report a log in which runs of no-ops and of commands alternate, and begin at these slots. */
+    private void reportEpochs(int link, long log, long... firstSlots) {
+        EpochList epochs = EpochList.EMPTY;
+        var write = new Command(Command.Kind.COMMAND, new SessionId(0, 1), 1, 2, 0, BYTES);
+        for (int i = 0; i < firstSlots.length; i++) {
+            epochs = epochs.after(firstSlots[i], new Batch(0, 0, 0, List.of(i % 2 == 0 ? Command.noOp() : write)));
+        }
+        client.onMessage(link, new ClientMessage.Epochs(new FoundingId(1, log), epochs));
     }
 
-    private void report(SessionId session, long due, long agreedMillis) {
-        client.onMessage(0, new ClientMessage.Attached(session, due, agreedMillis));
+    /** Reads slot 10 of log 1, whose last epoch begins at slot 2. */
+    private void readSlotTen() {
+        openNextNode(false);
+        reportEpochs(0, 1, 1, 2);
+        var unusedRead = read(ReadLevel.LOCAL);
+        answer(ReadLevel.LOCAL, 10);
+    }
+
+    /** Reconnects to the only node, and answers the probe from a log with these epochs. */
+    private void reconnect(long slot, long... firstSlots) {
+        client.onClosed(0);
+        client.onOpened(0);
+        reads.clear();
+        nowMillis += 1_000;
         flush();
+        if (firstSlots.length > 0) {
+            reportEpochs(0, 1, firstSlots);
+        }
+        answer(ReadLevel.LINEARIZABLE, slot);
     }
 
     @Test
-    void aNodeThatShowsTheLastCommandServesLocalReadsWithoutALeader() {
-        SessionId session = reconnectAfterACommand();
-        assertEquals(ReadLevel.LINEARIZABLE, reads.remove().request.level(), "the probe, which gets no answer");
+    void aLaterEpochIsNoLossButOneBeforeTheSeenSlotIs() {
+        readSlotTen();
+
+        reconnect(12, 1, 2, 11, 12);
+        assertEquals(null, client.loss());
+        reconnect(30, 1, 2, 12, 13);
+
+        assertEquals(RewindVerdict.describeLoss("its log has other entries up to slot 12"), client.loss());
+    }
+
+    @Test
+    void aLossEndsOnlyWithTheSeenEpochAndTheSeenSlot() {
+        readSlotTen();
+        reconnect(5, 1, 2, 4, 5);
+
+        reconnect(30, 1, 2, 4, 5);
+        assertNotNull(client.loss(), "a refilled log");
+        reconnect(9, 1, 2);
+        assertNotNull(client.loss(), "a later snapshot");
+        reconnect(40, 1, 2, 11, 12);
+
+        assertEquals(null, client.loss());
+    }
+
+    @Test
+    void aWeakReadFailsOnARefilledLogWithoutALeader() {
+        readSlotTen();
         var local = read(ReadLevel.LOCAL);
-        assertEquals(List.of(), List.copyOf(reads));
 
-        report(session, 3, 0);
+        reportEpochs(0, 1, 1, 2, 10);
+        SentRead sentRead = reads.remove();
+        var refilled = new ReadAnswer(sentRead.request.id(), ReadStatus.ANSWERED, 10, 0, BYTES);
+        client.onMessage(0, new ClientMessage.Answers(List.of(refilled)));
+        completer.flush();
 
-        answer(ReadLevel.LOCAL, 10);
+        String failure = assertThrows(CompletionException.class, local::join).getMessage();
+        assertTrue(failure.contains("its log has other entries up to slot 10"), failure);
+    }
+
+    @Test
+    void aLaggingNodeThatLacksTheLastEpochIsNoLoss() {
+        readSlotTen();
+        reportEpochs(0, 1, 1);
+        var local = read(ReadLevel.LOCAL);
+        answer(ReadLevel.LOCAL, 1);
+
+        reportEpochs(0, 1, 1, 2);
+        answer(ReadLevel.atLeast(10), 10);
+
         assertEquals(10, local.join().slot());
     }
 
     @Test
-    void aReportThatIsOlderThanTheProbeProvesNoLoss() {
-        SessionId session = reconnectAfterACommand();
-        var local = read(ReadLevel.LOCAL);
-        answer(ReadLevel.LINEARIZABLE, 12);
-        report(session, 2, 0);
-        assertEquals(List.of(), List.copyOf(reads));
+    void aReportOfAnEarlierConnectionOrOfAnotherLogIsNotCompared() {
+        readSlotTen();
+        reportEpochs(0, 1, 1);
 
-        report(session, 3, 0);
+        reconnect(12);
+        reportEpochs(0, 2, 5, 6);
+        var restored = read(ReadLevel.LOCAL);
+        answer(ReadLevel.LOCAL, 100);
 
-        answer(ReadLevel.LOCAL, 12);
-        assertEquals(12, local.join().slot());
-    }
-
-    @Test
-    void aSessionThatMayHaveExpiredProvesNoLoss() {
-        SessionId session = reconnectAfterACommand();
-        long expiredMillis = Duration.ofMinutes(2).toMillis() + 1;
-        var local = read(ReadLevel.LOCAL);
-        report(session, 1, expiredMillis);
-        answer(ReadLevel.LINEARIZABLE, 12);
-
-        report(session, 1, expiredMillis);
-
-        answer(ReadLevel.LOCAL, 12);
-        assertEquals(12, local.join().slot());
+        assertEquals(100, restored.join().slot());
+        assertEquals(null, client.loss());
     }
 
     @Test

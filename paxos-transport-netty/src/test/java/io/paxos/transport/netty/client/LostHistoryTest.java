@@ -10,6 +10,7 @@ import static io.paxos.transport.netty.client.SocketHosts.numberOf;
 import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,14 +24,17 @@ import io.paxos.Outcome;
 import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.Watch;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.Ports;
+import java.io.DataInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +62,8 @@ class LostHistoryTest {
     private static final Duration SHORT = Duration.ofMillis(50);
     private static final String LOSS = "the cluster has lost what this client has seen: ";
     private static final String EMPTY = LOSS + "its nodes now belong to another cluster, which began empty";
-    private static final String REWOUND = LOSS + "its log ends at slot ";
+    private static final String REWOUND = LOSS + "its log ";
+    private static final String REFILLED = LOSS + "its log has other entries up to slot ";
 
     private final int port = Ports.free();
     private final Deque<AutoCloseable> running = new ArrayDeque<>();
@@ -78,6 +83,17 @@ class LostHistoryTest {
         @Override
         public byte[] query(byte[] query) {
             return bytesOf(count);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long captured = count;
+            return out -> out.writeLong(captured);
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            count = in.readLong();
         }
     }
 
@@ -155,7 +171,7 @@ class LostHistoryTest {
     }
 
     @Test
-    void theSessionRevealsARewoundLogThatOthersHaveFilled() throws Exception {
+    void noCommandReachesARewoundLogThatOthersHaveFilled() throws Exception {
         Watch watch = writeAfterASnapshot();
         watch.close();
 
@@ -163,8 +179,7 @@ class LostHistoryTest {
         write(rewound, 30);
         serve(rewound);
 
-        String reason = LOSS + "its log lacks 10 acknowledged commands";
-        until("the reason", () -> client.execute(ONE, SHORT).join().toString().contains(reason));
+        until("the reason", () -> client.execute(ONE, SHORT).join().toString().contains(REFILLED));
         assertEquals(
                 31, numberOf(rewound.query(ReadLevel.LINEARIZABLE, ONE).join().value()));
     }
@@ -188,13 +203,61 @@ class LostHistoryTest {
         var linearizable = client.query(ReadLevel.LINEARIZABLE, ONE);
         serve(rewound);
 
-        String reason = LOSS + "its log lacks 2 acknowledged commands";
-        assertFails(local, reason);
-        assertFails(linearizable, reason);
-        assertAllCallsFail(client, watch, reason);
+        assertFails(local, REFILLED);
+        assertFails(linearizable, REFILLED);
+        assertAllCallsFail(client, watch, REFILLED);
         serve(startNode("shop", "data"));
         client.awaitReady(TIMEOUT);
         assertEquals(before + 3, increment(client));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 30})
+    void aClientThatHasOnlyReadNoticesOneLostWrite(int refills) throws Exception {
+        connect(builder -> {});
+        write(startNode("shop", "data"), 1);
+        stopNode();
+        copy(root.resolve("data"), root.resolve("snapshot"));
+        PaxosNode latest = startNode("shop", "data");
+        write(latest, 1);
+        serve(latest);
+        assertEquals(2, numberOf(client.query(ReadLevel.LOCAL, ONE).join().value()));
+
+        for (int restart = 0; restart < 2; restart++) {
+            write(startNode("shop", "snapshot"), refills);
+        }
+        PaxosNode rewound = startNode("shop", "snapshot");
+        rewound.awaitReady(TIMEOUT);
+        serve(rewound);
+
+        assertFails(client.query(ReadLevel.LINEARIZABLE, ONE), REFILLED);
+        assertFails(client.query(ReadLevel.LOCAL, ONE), REFILLED);
+        serve(startNode("shop", "data"));
+        client.awaitReady(TIMEOUT);
+        assertEquals(2, numberOf(client.query(ReadLevel.LOCAL, ONE).join().value()));
+    }
+
+    @Test
+    void aRestartFromASnapshotIsNoLossButARewindStillShowsAfterIt() throws Exception {
+        writeAfterASnapshot().close();
+        serve(restartAfterSnapshots("data"));
+        assertEquals(
+                31, numberOf(client.query(ReadLevel.LINEARIZABLE, ONE).join().value()));
+
+        write(startNode("shop", "snapshot"), 100);
+        serve(restartAfterSnapshots("snapshot"));
+
+        assertFails(client.query(ReadLevel.LINEARIZABLE, ONE), REFILLED);
+    }
+
+    /** Adds 20 commands. The two snapshots trim all earlier slots. */
+    private PaxosNode restartAfterSnapshots(String volume) throws Exception {
+        PaxosNode node = startNode("shop", volume);
+        for (int snapshot = 0; snapshot < 2; snapshot++) {
+            write(node, 10);
+            node.snapshot().join();
+        }
+        return startNode("shop", volume);
     }
 
     @Test
@@ -228,14 +291,47 @@ class LostHistoryTest {
         writeAfterASnapshot().close();
         serve(startNode("shop", "unmounted"));
         until("the loss", () -> client.execute(ONE, SHORT).join().toString().contains(EMPTY));
-        stopNode();
 
-        Backup.restore(root.resolve("snapshot"), root.resolve("restored"), new ClusterId("shop-2"), new NodeId(1));
-        serve(startNode("shop-2", "restored"));
+        serve(startRestored());
 
         client.awaitReady(TIMEOUT);
         assertEquals(1, numberOf(client.query(ReadLevel.LOCAL, ONE).join().value()));
         assertEquals(2, increment(client));
+    }
+
+    @Test
+    void theNextReaderFollowsARestoreAndTheOldOneFails() throws Exception {
+        writeAfterASnapshot().close();
+        LogReader old = client.reader();
+        Position reached = read(old, Position.FIRST, 11);
+
+        PaxosNode restored = startRestored();
+        serve(restored);
+        assertEquals(2, increment(client));
+
+        assertEquals(restored.reader().logId().join(), client.reader().logId().join());
+        assertThrows(OtherLogException.class, () -> old.readAndWait(reached, TIMEOUT));
+    }
+
+    @Test
+    void aNewReaderWhoseFirstCallPrecedesTheConnectionFollowsARestore() throws Exception {
+        writeAfterASnapshot().close();
+        Position reached = read(client.reader(), Position.FIRST, 11);
+        serve(startNode("shop", "snapshot"));
+        assertThrows(OtherLogException.class, () -> client.reader().readAndWait(reached, TIMEOUT));
+        PaxosNode restored = startRestored();
+        until("the end of the connection", () -> client.leader().isEmpty());
+
+        var logId = client.reader().logId();
+        serve(restored);
+
+        assertEquals(restored.reader().logId().join(), logId.join());
+    }
+
+    private PaxosNode startRestored() throws Exception {
+        stopNode();
+        Backup.restore(root.resolve("snapshot"), root.resolve("restored"), new ClusterId("shop-2"), new NodeId(1));
+        return startNode("shop-2", "restored");
     }
 
     /** Leaves 1 command in the volume {@code snapshot}, and 11 in {@code data}. */
@@ -296,6 +392,31 @@ class LostHistoryTest {
     }
 
     @Test
+    void aClientThatHasOnlyReadNoticesARefilledGroup() throws Exception {
+        try (SocketHosts hosts = startHosts()) {
+            hosts.host(1).log(1).submitAndWait(ONE, TIMEOUT);
+            snapshotAndRestart(hosts);
+            hosts.host(1).log(1).submitAndWait(ONE, TIMEOUT);
+            assertEquals(
+                    answer(1, 2),
+                    numberOf(client.log(1)
+                            .query(ReadLevel.LINEARIZABLE, ONE)
+                            .join()
+                            .value()));
+
+            replaceVolume(hosts, "data", "snapshot");
+            hosts.clientPort(Ports.free()).startHost(1);
+            for (int i = 0; i < 30; i++) {
+                hosts.host(1).log(1).submitAndWait(ONE, TIMEOUT);
+            }
+            hosts.stop(1);
+            hosts.clientPort(port).startHost(1);
+
+            assertFails(client.log(1).query(ReadLevel.LINEARIZABLE, ONE), REFILLED);
+        }
+    }
+
+    @Test
     void hostsThatReturnToTheTimeBeforeASplitGetNoCalls() throws Exception {
         try (SocketHosts hosts = startHosts()) {
             increment(client.log(1));
@@ -321,6 +442,7 @@ class LostHistoryTest {
             increment(client.log(2));
             snapshotAndRestart(hosts);
             assertEquals(answer(1, 2), increment(client.log(1)));
+            FoundingId oldLog = client.log(1).reader().logId().join();
 
             replaceVolume(hosts, "data", null);
             hosts.startHost(1, host -> host.cluster("test-2").restoring(true));
@@ -335,6 +457,7 @@ class LostHistoryTest {
                             .value()));
             assertEquals(answer(1, 2), increment(client.log(1)));
             assertEquals(answer(2, 2), increment(client.log(2)));
+            assertNotEquals(oldLog, client.log(1).reader().logId().join());
         }
     }
 

@@ -52,6 +52,7 @@ public final class WireClient implements AutoCloseable {
         }
         boolean isReport = message instanceof ClientMessage.Founded
                 || message instanceof ClientMessage.Leader
+                || (message instanceof ClientMessage.Epochs && type != ClientMessage.Epochs.class)
                 || (message instanceof ClientMessage.Time && type != ClientMessage.Time.class);
         return isReport ? expect(type) : assertInstanceOf(type, message);
     }

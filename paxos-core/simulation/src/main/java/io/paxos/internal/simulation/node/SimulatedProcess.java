@@ -221,12 +221,14 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
             SnapshotTasks.Owner snapshotOwner)
             throws IOException {
         DurableState recovered = journal.recovered();
+        var applier = new LogApplier(
+                machine, rules, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS);
+        cluster.epochChecks().prepare(applier.state());
         return NodeWorkers.assemble(
                 journal,
                 node.disk(),
                 optionsOf(node, cluster).retention(),
-                new LogApplier(
-                        machine, rules, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS),
+                applier,
                 inbox,
                 () -> node.clock().millisAt(cluster.nowMicros()),
                 snapshotOwner,

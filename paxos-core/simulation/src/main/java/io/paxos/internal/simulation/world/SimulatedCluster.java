@@ -46,6 +46,7 @@ public final class SimulatedCluster {
     private final SnapshotCounters snapshotCounters = new SnapshotCounters();
     private final LossBudget lossBudget = new LossBudget(this);
     private final StoreChecks storeChecks;
+    private final EpochChecks epochChecks;
     private final Upgrades upgrades;
     private LogObserver logObserver = LogObserver.NONE;
     private boolean mayHaveStores = true;
@@ -79,6 +80,7 @@ public final class SimulatedCluster {
         this.recorder = recorder;
         this.config = config;
         this.storeChecks = new StoreChecks(recorder);
+        this.epochChecks = new EpochChecks(recorder, scheduler.seed);
         this.stateMachines = stateMachines;
         this.upgrades = config.upgrades.apply(this);
         this.driverOptions = config.driverOptions().withAutomaticReleaseMax(upgrades.automaticReleaseMax());
@@ -183,6 +185,10 @@ public final class SimulatedCluster {
 
     public StoreChecks storeChecks() {
         return storeChecks;
+    }
+
+    public EpochChecks epochChecks() {
+        return epochChecks;
     }
 
     public SnapshotCounters snapshotCounters() {

@@ -31,7 +31,7 @@ public final class VirtualTimeScheduler {
     private @Nullable Runnable[] cells = new @Nullable Runnable[INITIAL_CAPACITY];
     private int size;
 
-    private final long seed;
+    final long seed;
     private final SplittableRandom rootRandom;
     private long nowMicros;
     private long lastSequence;

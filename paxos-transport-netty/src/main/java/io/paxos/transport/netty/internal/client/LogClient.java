@@ -86,8 +86,7 @@ public final class LogClient implements RemoteReads.Port {
         this.completer = completer;
         this.describeLinks = describeLinks;
         this.selector = new NodeSelector(settings.answerMillis(), ClientSettings::randomBelow);
-        var evidence = new SessionEvidence(settings.sessionSettings().sessionTimeoutMillis());
-        this.router = new SessionRouter(settings, links, selector, evidence, describeLinks);
+        this.router = new SessionRouter(settings, links, selector, describeLinks);
         this.session = router.session;
         this.reads = new RemoteReads(
                 this,
@@ -95,9 +94,9 @@ public final class LogClient implements RemoteReads.Port {
                 settings.answerMillis(),
                 settings.retryMillisMin());
         this.releases = new ReleaseGate(reads);
-        this.history = new HistoryCheck(reads, session, evidence, links, settings);
+        this.history = new HistoryCheck(reads, session, settings.timeoutMillis());
         this.isUsable = link -> loss == null && history.isChecked(link);
-        this.watches = new RemoteWatches(links, selector, completer, history.seen, history::isProven);
+        this.watches = new RemoteWatches(links, selector, completer, history.seen);
         this.logLinks = new LogLinks(links, settings.answerMillis(), () -> denial);
         this.log = new RemoteLog(logLinks, new LogCompleter(limiter, completer, describeLinks));
     }
@@ -132,6 +131,7 @@ public final class LogClient implements RemoteReads.Port {
         selector.addNode();
         reads.addNode();
         logLinks.addNode();
+        history.epochs.addLink();
     }
 
     /** Returns the connected node that reports itself as leader. Any thread may call this. */
@@ -223,9 +223,6 @@ public final class LogClient implements RemoteReads.Port {
         failCallsIfLost(denials);
         awaitsCheck = !router.flush(isUsable, nowMillis);
         if (denial == null && denials.ofLoss() == null && needsProbe()) {
-            if (loss == null) {
-                history.requestEvidence(nowMillis);
-            }
             history.probe(nowMillis);
         }
         reads.flush(nowMillis);
@@ -257,10 +254,7 @@ public final class LogClient implements RemoteReads.Port {
     }
 
     private boolean needsProbe() {
-        return watches.takeOldAnswer()
-                || loss != null
-                || (awaitsCheck && isInUse())
-                || (history.hasUnprovenLink() && (isInUse() || !watches.isEmpty()));
+        return watches.takeOldAnswer() || loss != null || (awaitsCheck && isInUse());
     }
 
     private boolean isInUse() {
@@ -357,7 +351,7 @@ public final class LogClient implements RemoteReads.Port {
 
     public void onClosed(int link) {
         selector.onClosed(link);
-        history.onClosed(link);
+        history.epochs.onClosed(link);
         reads.closed(link, settings.nowMillis());
         unsentReads.get(link).clear();
         router.onClosed(link);
@@ -368,22 +362,28 @@ public final class LogClient implements RemoteReads.Port {
 
     public void onMessage(int link, ClientMessage message) {
         long now = settings.nowMillis();
-        if (message instanceof ClientMessage.Results results) {
-            reported = reported.after(results.results()); // an earlier home relies on it too
-            history.onResults(link, results, now);
-        } else if (message instanceof ClientMessage.Attached attached) {
-            history.onAttached(link, attached, now);
-        } else if (message instanceof ClientMessage.Ended ended) {
-            history.onEnded(link, ended);
-        }
         switch (message) {
+            case ClientMessage.Epochs report -> history.epochs.onReport(link, report);
+            case ClientMessage.Results results -> {
+                if (history.admit(link, results)) {
+                    reported = reported.after(results.results()); // an earlier home relies on it too
+                    router.onMessage(link, results, now);
+                }
+            }
+            case ClientMessage.Attached attached -> {
+                if (history.loss() == null) {
+                    history.onAttached(attached);
+                    router.onMessage(link, attached, now);
+                }
+            }
             case ClientMessage.Answers answers -> {
                 answeringLink = link;
                 for (ReadAnswer answer : answers.answers()) {
-                    if (RemoteWatches.isForWatch(answer)) {
-                        watches.onAnswer(answer, now);
-                    } else {
+                    boolean isAdmitted = answer.status() != ReadStatus.ANSWERED || history.admit(link, answer.slot());
+                    if (!RemoteWatches.isForWatch(answer)) {
                         reads.answered(answer, now);
+                    } else if (isAdmitted) {
+                        watches.onAnswer(answer, now);
                     }
                 }
             }
@@ -440,11 +440,6 @@ public final class LogClient implements RemoteReads.Port {
         } else {
             completer.add(read.withAnswer(PendingRead.NO_SPACE));
         }
-    }
-
-    @Override
-    public boolean mayServe(int node, PendingRead read) {
-        return history.isProven(node) || history.isProbe(read);
     }
 
     @Override

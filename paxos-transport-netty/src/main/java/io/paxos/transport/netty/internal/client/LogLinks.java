@@ -2,6 +2,7 @@
 package io.paxos.transport.netty.internal.client;
 
 import io.paxos.OtherLogException;
+import io.paxos.internal.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
@@ -113,6 +114,17 @@ final class LogLinks {
             other = other == null ? states.get(link).otherLog : other;
         }
         return other == null ? null : new OtherLogException(logId, other);
+    }
+
+    /** Returns whether the connected nodes serve only another log, which a restore has created. */
+    boolean isRestored() {
+        return otherLogFailure() != null
+                && states.stream().anyMatch(state -> state.otherLog != null && Founding.isOfRestore(state.otherLog));
+    }
+
+    /** Returns whether the next connection will show if the reader's log still exists. */
+    boolean isLogInDoubt() {
+        return !logId.isNone() && denial.get() == null && links.stream().noneMatch(NodeLink::isOpen);
     }
 
     /** Moves to the log that {@link #otherLogFailure} names. */
@@ -270,6 +282,13 @@ final class LogLinks {
             state.hasServed = answer.status() != LogStatus.DISABLED;
             state.refusal = state.hasServed ? null : answer;
             request.receiver.onAnswer(state.hasServed ? answer : null, nowMillis);
+        }
+    }
+
+    void onOpened(int link) {
+        FoundingId served = links.get(link).log();
+        if (!logId.isNone() && !served.isNone() && !served.equals(logId)) {
+            states.get(link).otherLog = served;
         }
     }
 

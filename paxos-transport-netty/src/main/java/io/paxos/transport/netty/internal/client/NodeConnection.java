@@ -392,6 +392,7 @@ public final class NodeConnection extends NodeLink {
                 hasOtherSecret = false;
                 reportedLeader = welcome.leader();
                 node = welcome.node();
+                log = founding;
                 limits = new NodeLimits(
                         welcome.commandsMax(),
                         welcome.bytesMax(),

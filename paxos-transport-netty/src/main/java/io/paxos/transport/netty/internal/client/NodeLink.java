@@ -3,6 +3,7 @@ package io.paxos.transport.netty.internal.client;
 
 import io.paxos.internal.node.client.NodeLimits;
 import io.paxos.internal.node.client.RetryBackoff;
+import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.LeaderHint;
@@ -23,6 +24,7 @@ public abstract class NodeLink {
     protected final RetryBackoff backoff;
     protected State state;
     protected NodeId node;
+    protected FoundingId log = FoundingId.NONE;
     protected NodeLimits limits = NodeLimits.NONE;
     protected LeaderHint reportedLeader = LeaderHint.NONE;
     protected long nextAttemptMillis = Long.MIN_VALUE;
@@ -53,6 +55,11 @@ public abstract class NodeLink {
     /** Returns when the link was last open, or else when it was created. */
     public long lastOpenMillis() {
         return lastOpenMillis;
+    }
+
+    /** Returns the log that the node had when the link opened, or {@link FoundingId#NONE}. */
+    FoundingId log() {
+        return log;
     }
 
     /** Returns the node, or {@link NodeId#NONE} before it is known. */

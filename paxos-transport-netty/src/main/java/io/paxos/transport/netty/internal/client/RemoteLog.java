@@ -27,7 +27,10 @@ final class RemoteLog {
     /** The holds that have open calls, or that a connected node lacks. */
     private final Set<RemoteHold> activeHolds = new LinkedHashSet<>();
 
-    private ReaderBinding.Epoch epoch = new ReaderBinding.Epoch();
+    /** The first calls of new readers. They wait for a connection, which shows their log. */
+    private final ArrayDeque<LogCall> unbound = new ArrayDeque<>();
+
+    private ReaderBinding.Period period = new ReaderBinding.Period();
 
     RemoteLog(LogLinks links, LogCompleter completer) {
         this.links = links;
@@ -35,6 +38,31 @@ final class RemoteLog {
     }
 
     void offer(LogCall call) {
+        if (call.reader().period == null && (links.isLogInDoubt() || !unbound.isEmpty())) {
+            unbound.add(call);
+        } else {
+            begin(call);
+        }
+    }
+
+    private void beginUnbound() {
+        for (LogCall call = unbound.poll(); call != null; call = unbound.poll()) {
+            begin(call);
+        }
+    }
+
+    /** Leaves their readers unbound, so that a later call can still follow a restore. */
+    private void endOverdueUnbound(long nowMillis) {
+        unbound.removeIf(call -> {
+            boolean isOver = nowMillis >= call.deadlineMillis() || call.future().isDone();
+            if (isOver) {
+                completer.fail(call, completer.failureOf(null));
+            }
+            return isOver;
+        });
+    }
+
+    private void begin(LogCall call) {
         OtherLogException outdated = bind(call.reader());
         if (outdated != null) {
             completer.fail(call, outdated);
@@ -58,18 +86,19 @@ final class RemoteLog {
      * serves any more. The calls and holds of that log end, because their positions mean nothing in the next one.
      */
     private @Nullable OtherLogException bind(ReaderBinding reader) {
-        if (reader.epoch == null) {
+        ReaderBinding.Period bound = reader.period;
+        if (bound == null) {
             OtherLogException otherLog = links.otherLogFailure();
             if (otherLog != null) {
                 abandon(otherLog);
                 links.adoptOtherLog();
-                epoch.end = otherLog;
-                epoch = new ReaderBinding.Epoch();
+                period.end = otherLog;
+                period = new ReaderBinding.Period();
             }
-        } else if (reader.epoch.end != null) {
-            return reader.epoch.end;
+        } else if (bound.end != null) {
+            return bound.end;
         }
-        reader.epoch = epoch;
+        reader.period = period;
         return null;
     }
 
@@ -80,6 +109,11 @@ final class RemoteLog {
 
     /** Sends the requests that are due, and ends the finished calls. */
     void flush(long nowMillis) {
+        if (!unbound.isEmpty() && links.isLogInDoubt()) {
+            endOverdueUnbound(nowMillis);
+        } else {
+            beginUnbound();
+        }
         if (!fetches.isEmpty()) {
             advanceFetches(nowMillis);
         }
@@ -115,11 +149,14 @@ final class RemoteLog {
     }
 
     void onOpened(int link) {
+        links.onOpened(link);
+        period.isRestored = links.isRestored();
         holds.values().forEach(hold -> hold.onOpened(link));
         activeHolds.addAll(holds.values());
     }
 
     void abandon() {
+        beginUnbound();
         abandon(LogCompleter.closedFailure());
     }
 

@@ -42,9 +42,6 @@ final class RemoteReads {
 
         void complete(PendingRead read, ReadAnswer answer);
 
-        /** Returns false while the node must not get this read. */
-        boolean mayServe(int node, PendingRead read);
-
         /** Returns how long a node will hold a read at a time in the future. Returns 0 for any other read. */
         long millisUntil(ReadLevel level);
     }
@@ -250,9 +247,7 @@ final class RemoteReads {
             return NONE;
         }
         Node candidate = nodes.get(node);
-        return candidate.readsInFlight < candidate.readsMax
-                        && read.query.length <= candidate.queryBytesMax
-                        && port.mayServe(node, read)
+        return candidate.readsInFlight < candidate.readsMax && read.query.length <= candidate.queryBytesMax
                 ? node
                 : NONE;
     }

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntPredicate;
 
 /**
  * Keeps a client's {@linkplain PaxosClient#watch watches} subscribed at one node, their <em>source</em>. The leader is
@@ -51,7 +50,6 @@ final class RemoteWatches {
     private final NodeSelector selector;
     private final FutureCompleter completer;
     private final SeenSlot seen;
-    private final IntPredicate mayServe;
     private final Map<RemoteWatch, WatchState> stateByWatch = new LinkedHashMap<>();
     private final Map<Long, WatchState> stateByRequestId = new HashMap<>();
     private int source = NONE;
@@ -61,13 +59,7 @@ final class RemoteWatches {
     /** Whether a node has answered from an older state since the last {@link #takeOldAnswer}. */
     private boolean hasOldAnswer;
 
-    RemoteWatches(
-            List<? extends NodeLink> links,
-            NodeSelector selector,
-            FutureCompleter completer,
-            SeenSlot seen,
-            IntPredicate mayServe) {
-        this.mayServe = mayServe;
+    RemoteWatches(List<? extends NodeLink> links, NodeSelector selector, FutureCompleter completer, SeenSlot seen) {
         this.seen = seen;
         this.links = links;
         this.selector = selector;
@@ -146,14 +138,13 @@ final class RemoteWatches {
 
     private int chooseSource() {
         int leader = selector.leader();
-        if (leader != NONE && mayServe.test(leader)) {
+        if (leader != NONE) {
             return leader;
         }
         int first = source == NONE || sourceFailed ? source + 1 : source;
         for (int i = 0; i < links.size(); i++) {
             int index = (first + i) % links.size();
             if (links.get(index).isOpen()
-                    && mayServe.test(index)
                     && !links.get(index).isIncoming()
                     && !links.get(index).reportedLeader().node().isNone()) {
                 return index;

@@ -34,7 +34,6 @@ final class SessionRouter implements ClientSession.Port {
     private final List<? extends NodeLink> links;
     private final NodeSelector selector;
     private final Supplier<String> describeLinks;
-    private final SessionEvidence evidence;
     final ClientSession session;
     private List<Command> unsentCommands = new ArrayList<>();
 
@@ -54,9 +53,7 @@ final class SessionRouter implements ClientSession.Port {
             ClientSettings settings,
             List<? extends NodeLink> links,
             NodeSelector selector,
-            SessionEvidence evidence,
             Supplier<String> describeLinks) {
-        this.evidence = evidence;
         this.describeLinks = describeLinks;
         this.settings = settings;
         this.links = links;
@@ -187,10 +184,6 @@ final class SessionRouter implements ClientSession.Port {
 
     @Override
     public void send(Command command) {
-        // With the sequence of the opening, this command only acknowledges results.
-        if (command.kind() == Command.Kind.SESSION_CLOSE && command.sequence() > 1) {
-            evidence.onClosing(command.session());
-        }
         unsentCommands.add(command);
     }
 

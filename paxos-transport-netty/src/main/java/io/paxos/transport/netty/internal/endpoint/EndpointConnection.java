@@ -229,6 +229,11 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         }
     }
 
+    /** Returns the protocol version of this connection. */
+    int version() {
+        return version;
+    }
+
     private void answerHello(ClientMessage.Hello hello) {
         clientName = hello.name();
         version = Math.min(hello.versionMax(), ClientCodec.VERSION_MAX);

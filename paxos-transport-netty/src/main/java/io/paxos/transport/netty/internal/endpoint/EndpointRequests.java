@@ -3,9 +3,12 @@ package io.paxos.transport.netty.internal.endpoint;
 
 import io.netty.channel.Channel;
 import io.paxos.ReadRefusal;
+import io.paxos.internal.model.EpochList;
+import io.paxos.model.FoundingId;
 import io.paxos.transport.netty.internal.connect.EventLoops;
 import io.paxos.transport.netty.internal.connect.FailureText;
 import io.paxos.transport.netty.internal.guard.MemoryAccount;
+import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessageKind;
 import java.util.ArrayList;
@@ -31,6 +34,9 @@ final class EndpointRequests implements ConnectionRequests {
     private final EndpointOutcomes outcomes;
     private final EndpointWatches watches;
     private @Nullable Future<?> retryTimer;
+
+    /** The epochs that the client has from this connection. */
+    private EpochList reportedEpochs = EpochList.UNKNOWN;
 
     EndpointRequests(NodeChannel node) {
         this.node = node;
@@ -178,6 +184,7 @@ final class EndpointRequests implements ConnectionRequests {
 
     @Override
     public void pack(Object update, ResponsePacker answers) {
+        reportEpochs(answers);
         if (update instanceof EndpointReads.GroupResult group) {
             reads.onGroupResult(group);
             group.answers().forEach(answers::read);
@@ -192,6 +199,23 @@ final class EndpointRequests implements ConnectionRequests {
         } else if (update instanceof EndpointSession.Update sessionUpdate) {
             sessions.report(sessionUpdate, answers);
         }
+    }
+
+    /** Reads the epochs after the update has left its queue, so that they cover its slots. */
+    private void reportEpochs(ResponsePacker answers) {
+        EpochList epochs = node.gateway().epochs();
+        if (!epochs.equals(reportedEpochs) && connection.version() >= ClientCodec.EPOCHS_VERSION) {
+            FoundingId founding = node.gateway().founding();
+            if (!founding.isNone()) {
+                reportedEpochs = epochs;
+                answers.message(new ClientMessage.Epochs(founding, epochs));
+            }
+        }
+    }
+
+    /** Call it for a repeated join, because the client has then forgotten the epochs. */
+    void repeatEpochs() {
+        reportedEpochs = EpochList.UNKNOWN;
     }
 
     // ---- load -------------------------------------------------------------------------------------------------------

@@ -134,6 +134,7 @@ final class HostRequests implements ConnectionRequests {
             current = groups.get(currentNumber);
         }
         if (!endIfNotServing(group)) {
+            group.requests.repeatEpochs();
             EndpointContext endpoint = connection.endpoint;
             SessionGateway gateway = replica.gateway;
             NodeId leader = gateway.leader().orElse(NodeId.NONE);

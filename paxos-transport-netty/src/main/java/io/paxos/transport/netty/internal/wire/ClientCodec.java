@@ -30,7 +30,10 @@ public final class ClientCodec {
     public static final int VERSION_MIN = 5;
 
     /** The newest protocol version. */
-    public static final int VERSION_MAX = 5;
+    public static final int VERSION_MAX = 6;
+
+    /** The first protocol version with {@link ClientMessage.Epochs}. */
+    public static final int EPOCHS_VERSION = 6;
 
     public static final int HEADER_BYTES = 20;
 

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.internal.wire;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.session.SessionReceiver;
 import io.paxos.internal.session.SessionResult;
 import io.paxos.message.MalformedFrameException;
@@ -213,6 +214,7 @@ public final class ClientFields {
             case NOT_HOSTED -> new ClientMessage.NotHosted(GroupFields.readId(in));
             case AWAIT -> GroupFields.readAwait(in);
             case TIME -> new ClientMessage.Time(in.getLong());
+            case EPOCHS -> new ClientMessage.Epochs(GroupFields.readId(in), EpochList.decode(in));
             case PING -> new ClientMessage.Ping(in.getLong());
             case PONG -> new ClientMessage.Pong(in.getLong(), requireNotNegative("agreed time", in.getLong()));
         };

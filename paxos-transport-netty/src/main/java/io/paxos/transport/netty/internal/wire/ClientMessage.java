@@ -7,6 +7,7 @@ import io.paxos.ReadLevel;
 import io.paxos.ReadRefusal;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.CommitTimes;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.model.HoldName;
 import io.paxos.internal.session.SessionReceiver;
 import io.paxos.internal.session.SessionResult;
@@ -306,6 +307,9 @@ public sealed interface ClientMessage {
             }
         }
     }
+
+    /** The epochs of a log. They cover the slots of all results and answers up to the next such message. */
+    record Epochs(FoundingId log, EpochList epochs) implements ClientMessage {}
 
     /** Answers to reads, watches and {@link Await}s. */
     record Answers(List<ReadAnswer> answers) implements ClientMessage {}

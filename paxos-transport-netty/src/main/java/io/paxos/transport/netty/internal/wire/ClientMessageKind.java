@@ -38,7 +38,8 @@ public enum ClientMessageKind {
     JOINED(31, ClientMessage.Joined.class),
     NOT_HOSTED(32, ClientMessage.NotHosted.class),
     AWAIT(33, ClientMessage.Await.class),
-    TIME(34, ClientMessage.Time.class);
+    TIME(34, ClientMessage.Time.class),
+    EPOCHS(35, ClientMessage.Epochs.class);
 
     private static final ClientMessageKind[] ALL = values();
 

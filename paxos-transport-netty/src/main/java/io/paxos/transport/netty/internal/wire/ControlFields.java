@@ -53,6 +53,8 @@ final class ControlFields {
             case ClientMessage.Ping ping -> out.putLong(ping.nonce());
             case ClientMessage.Pong pong -> out.putLong(pong.nonce()).putLong(pong.agreedTimeMillis());
             case ClientMessage.Time time -> out.putLong(time.micros());
+            case ClientMessage.Epochs report ->
+                out.putFounding(report.log()).putRaw(report.epochs().encode());
             default -> putSessionMessage(message);
         }
     }

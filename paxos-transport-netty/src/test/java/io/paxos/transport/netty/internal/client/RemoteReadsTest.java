@@ -33,11 +33,6 @@ class RemoteReadsTest {
 
     private final class Port implements RemoteReads.Port {
         @Override
-        public boolean mayServe(int node, PendingRead read) {
-            return true;
-        }
-
-        @Override
         public void send(int node, ReadRequest read) {
             numbers.add(read.id());
             sent.add(numbers.size() + ": " + read.query().length + " to " + node + " in " + read.timeoutMillis());

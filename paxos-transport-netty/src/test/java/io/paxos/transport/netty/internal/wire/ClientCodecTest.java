@@ -93,7 +93,7 @@ public class ClientCodecTest {
     void invalidFieldsAreRefusedDespiteValidChecksums() {
         ClientMessage gap = new ClientMessage.Gap(new SessionId(0, 1), 1);
         assertMalformed(gap, 16, 0L, "due: 0 must be above zero");
-        assertMalformed(new ClientMessage.Ping(1), -14, 35L << 48, "kind: 35 is outside the allowed range 1..34");
+        assertMalformed(new ClientMessage.Ping(1), -14, 36L << 48, "kind: 36 is outside the allowed range 1..35");
         assertMalformed(ClientSamples.goldens().get("await"), 8, 0L, "slot");
         assertMalformed(ClientSamples.goldens().get("await"), 16, 0L, "timeout: 0 must be above zero");
         ClientMessage routes = ClientSamples.goldens().get("routes");

@@ -5,6 +5,7 @@ import io.paxos.LogOrigin;
 import io.paxos.ReadLevel;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.model.Command;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.model.HoldName;
 import io.paxos.internal.session.SessionOpening;
 import io.paxos.internal.session.SessionReceiver;
@@ -23,6 +24,7 @@ import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadRequest;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Reason;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -163,6 +165,9 @@ public final class ClientSamples {
         var declined = new SessionResult(44, SessionResult.Status.DECLINED, new Position(1_001, 0), new byte[] {1});
         all.put("results_with_decline", new ClientMessage.Results(SESSION, List.of(declined)));
         all.put("time", new ClientMessage.Time(0x060a24181e4007L));
+        ByteBuffer epochs = ByteBuffer.allocate(35).put((byte) 1).putShort((short) 2);
+        epochs.putLong(900).putLong(0x0102030405060709L).putLong(901).putLong(-2);
+        all.put("epochs", new ClientMessage.Epochs(log, EpochList.decode(epochs.flip())));
         return all;
     }
 }

@@ -70,6 +70,7 @@ final class ReplicaLink extends NodeLink {
 
     void onJoined(Joined joined, NodeLimits ofHost) {
         state = State.OPEN;
+        log = joined.founding();
         hasFailed = false;
         leaveReason = null;
         reportedLeader = new LeaderHint(joined.leader(), "", 0);
