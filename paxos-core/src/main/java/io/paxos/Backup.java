@@ -56,7 +56,8 @@ public final class Backup {
     /**
      * Verifies every checksum of a backup. Warns if its node waited at a failed command.
      *
-     * @throws IOException if the file is unreadable, is no backup, is damaged or has a newer format
+     * @throws IOException if the file is unreadable, is no backup, is damaged or has a newer format. Also if it has no
+     *     state and precedes the formats of version 0.7, because such a backup of a plain log lacks the entries
      */
     public static BackupInfo verify(Path backup) throws IOException {
         return DirectoryBackups.inspect(backup, LOGGING).info();

@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.GoldenFile;
 import io.paxos.internal.facade.backup.DirectoryBackups;
+import io.paxos.internal.node.backup.BackupFile;
+import io.paxos.internal.snapshot.EpochSection;
 import io.paxos.internal.snapshot.FormatSection;
 import io.paxos.internal.snapshot.SnapshotCopy;
 import io.paxos.internal.snapshot.SnapshotSource;
@@ -41,6 +43,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -186,21 +189,62 @@ class PlainLogBackupTest {
         }
     }
 
-    /** Deletes the marker, and the section of the switch, with which the tables of these snapshots begin. */
     private static void removeTracesOfThisRelease(Path directory) throws IOException {
         Files.delete(directory.resolve("plain-log"));
-        var files = new FileStorage(directory);
-        for (long slot : SnapshotSource.slotsIn(files)) {
-            var bytes = new ByteArrayOutputStream();
-            try (SnapshotSource snapshot = SnapshotSource.open(files, SnapshotSource.fileOf(slot))) {
-                ByteBuffer tables = ByteBuffer.wrap(snapshot.reader(read -> {}).sessions());
-                assertTrue(FormatSection.read(tables));
-                var copy = new SnapshotCopy(snapshot.meta(), bytes, "copy");
-                copy.appendTables(Arrays.copyOfRange(tables.array(), tables.position(), tables.limit()));
-                copy.finish();
-            }
-            Files.write(directory.resolve(SnapshotSource.fileOf(slot)), bytes.toByteArray());
+        for (long slot : SnapshotSource.slotsIn(new FileStorage(directory))) {
+            removeNewSections(directory.resolve(SnapshotSource.fileOf(slot)));
         }
+    }
+
+    /** Deletes the sections of the switch and of the epochs, with which the tables of this file begin. */
+    private static void removeNewSections(Path file) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (SnapshotSource snapshot = BackupFile.open(file)) {
+            ByteBuffer tables = ByteBuffer.wrap(snapshot.reader(read -> {}).sessions());
+            assertTrue(FormatSection.read(tables));
+            assertFalse(EpochSection.read(tables).isEmpty());
+            var copy = new SnapshotCopy(snapshot.meta(), bytes, "copy");
+            copy.appendTables(Arrays.copyOfRange(tables.array(), tables.position(), tables.limit()));
+            copy.finish();
+        }
+        Files.write(file, bytes.toByteArray());
+    }
+
+    @Test
+    void anOldBackupWithoutAStateFailsItsCheckButStillRestores() throws Exception {
+        Path file = home.resolve("log.backup");
+        try (var old = TestCluster.builder(LogReaders.Forgetful::new).voters(1).start()) {
+            write(old.node(1), 1, 5);
+            old.node(1).backup(file);
+            assertEquals(Files.size(file), Backup.verify(file).bytes());
+        }
+        removeNewSections(file);
+
+        assertLacksEntries(file, () -> Backup.verify(file));
+        assertEquals(List.of(), readableAfterRestoreOf(file));
+    }
+
+    @Test
+    void anOldBackupOfAGroupWithoutAStateFailsItsCheck() throws Exception {
+        Path directory = home.resolve("backup");
+        try (var old = TestHostCluster.builder(group -> new LogReaders.Forgetful())
+                .hosts(1)
+                .groups(1)
+                .configure(host -> host.commitTime(false))
+                .start()) {
+            old.host(1).log(1).submitAndWait(RecordingMachine.bytes("1"), TIMEOUT);
+            old.host(1).backup(directory);
+        }
+        Path file = directory.resolve("group-1-n1.backup");
+        assertEquals(List.of(), Backup.verifyGroups(directory).lackingGroups());
+        removeNewSections(file);
+
+        assertLacksEntries(file, () -> Backup.verifyGroups(directory));
+    }
+
+    private static void assertLacksEntries(Path file, Executable check) {
+        String refusal = assertThrows(IOException.class, check).getMessage();
+        assertTrue(refusal.startsWith(file + " holds no state, and would restore no entries"), refusal);
     }
 
     @Test

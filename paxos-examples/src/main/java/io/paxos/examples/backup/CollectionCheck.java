@@ -32,7 +32,7 @@ record CollectionCheck(Path directory, BackupConsole console) {
         for (int group : collection.files().keySet()) {
             BackupConsole ofGroup = console.about("group " + group);
             try {
-                GroupBackup newest = collection.newestOf(group, ofGroup);
+                GroupBackup newest = collection.checkNewestOf(group, ofGroup);
                 console.printResult("Group " + group + ": " + newest.file() + " holds "
                         + BackupConsole.describe(new BackupInfo(newest.slot(), newest.bytes())) + ". Written: "
                         + writtenAt(newest) + ".");

@@ -68,6 +68,7 @@ public final class DirectoryBackups {
     /** Verifies every checksum of a backup, and returns its description. */
     public static BackupDetails inspect(Path backup, BackupListener listener) throws IOException {
         BackupFile.Intact intact = BackupFile.verify(backup, new ListenerObserver(listener));
+        BackupFile.requireContent(backup);
         SnapshotMeta header = intact.header();
         return new BackupDetails(
                 new BackupInfo(header.slot(), intact.bytes()),

@@ -222,7 +222,7 @@ public final class GroupBackups {
         List<GroupBackup> backups = new ArrayList<>();
         GroupBackup first = null;
         for (int group : collection.files().keySet()) {
-            GroupBackup newest = collection.newestOf(group, new GroupWarnings(group)::warning);
+            GroupBackup newest = collection.checkNewestOf(group, new GroupWarnings(group)::warning);
             backups.add(newest);
             first = first == null ? newest : first;
             BackupCollection.requireSameCluster(first, newest);

@@ -157,6 +157,13 @@ public record BackupCollection(
         return newest;
     }
 
+    /** Like {@link #newestOf}, for a check. See {@link BackupFile#requireContent}. */
+    public GroupBackup checkNewestOf(int group, BackupObserver observer) throws IOException {
+        GroupBackup newest = newestOf(group, observer);
+        BackupFile.requireContent(newest.file());
+        return newest;
+    }
+
     /** Throws unless both backups have the same cluster name, and the same number of groups. */
     public static void requireSameCluster(GroupBackup first, GroupBackup second) throws IOException {
         if (!first.name.cluster().equals(second.name.cluster())

@@ -77,6 +77,22 @@ public final class BackupFile {
     }
 
     /**
+     * Completes the check of an intact backup. A restore does not call it, because a state of zero bytes can be valid.
+     *
+     * @throws IOException if it looks like the backup that an earlier release took of a plain log
+     */
+    public static void requireContent(Path backup) throws IOException {
+        try (SnapshotSource source = open(backup)) {
+            checkIo(
+                    !PlainLog.mayLackEntries(source),
+                    backup + " holds no state, and would restore no entries. Version 0.6 and earlier wrote such backups"
+                            + " of a log without a state machine. Upgrade all members, and take a new backup");
+        } catch (SnapshotException unusable) {
+            throw explain(backup, unusable);
+        }
+    }
+
+    /**
      * Opens a backup or a snapshot file, and verifies its header.
      *
      * @throws SnapshotException if the header is damaged; see {@link #explain}

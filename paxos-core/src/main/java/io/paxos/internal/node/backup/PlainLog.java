@@ -9,6 +9,7 @@ import io.paxos.internal.model.Proposal;
 import io.paxos.internal.snapshot.CommitTimeSection;
 import io.paxos.internal.snapshot.FormatSection;
 import io.paxos.internal.snapshot.SnapshotException;
+import io.paxos.internal.snapshot.SnapshotMeta;
 import io.paxos.internal.snapshot.SnapshotReader;
 import io.paxos.internal.snapshot.SnapshotSource;
 import io.paxos.internal.storage.Storage;
@@ -43,8 +44,7 @@ final class PlainLog {
         List<Long> slots = SnapshotSource.slotsIn(directory);
         for (long slot : slots) {
             try (SnapshotSource snapshot = SnapshotSource.open(directory, SnapshotSource.fileOf(slot))) {
-                SnapshotReader reader = snapshot.reader(bytes -> {});
-                if (reader.state().read() >= 0 || usesNewFormats(reader.sessions())) {
+                if (!isOldAndWithoutState(snapshot)) {
                     return false;
                 }
                 hasEmptyState |= snapshot.meta().stateSlot() > 0;
@@ -57,6 +57,18 @@ final class PlainLog {
         }
         long floor = new SurvivingLog(directory, bytes -> {}).floor();
         return floor == 0 || slots.contains(floor);
+    }
+
+    /** Returns whether an earlier release may have written this backup of a plain log, and has omitted its entries. */
+    static boolean mayLackEntries(SnapshotSource backup) throws IOException {
+        return backup.meta().chain() != SnapshotMeta.PLAIN_LOG_CHAIN
+                && backup.meta().stateSlot() > 0
+                && isOldAndWithoutState(backup);
+    }
+
+    private static boolean isOldAndWithoutState(SnapshotSource snapshot) throws IOException {
+        SnapshotReader reader = snapshot.reader(bytes -> {});
+        return reader.state().read() < 0 && !usesNewFormats(reader.sessions());
     }
 
     private static boolean usesNewFormats(byte[] tables) throws IOException {
