@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -106,6 +107,12 @@ public final class SocketHosts implements AutoCloseable {
         @Override
         public void retain(HashSlotRange range) {
             counts.keySet().removeIf(key -> !range.contains(HashSlots.of(key)));
+        }
+
+        /** Without a digest, a comparison of the replicas would write a snapshot, and take a gate. */
+        @Override
+        public OptionalLong digest() {
+            return OptionalLong.of(31 * sum + counts.hashCode());
         }
 
         @Override
