@@ -25,6 +25,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +55,9 @@ public final class MemberTls {
     private static final long CLOSE_NOTIFY_MILLIS_MAX = 100;
 
     private static final long STEP_MILLIS = 100;
+
+    /** Preferred with a secret. It is faster than the JDK's first choice, and as strong as the secret's key. */
+    private static final String SUITE_OF_SECRET = "TLS_AES_128_GCM_SHA256";
 
     /**
      * Sizes the queue of handshake tasks. An open connection has at most one queued task. The factor is higher because
@@ -213,6 +217,11 @@ public final class MemberTls {
         engine.setUseClientMode(connecting);
         engine.setNeedClientAuth(!connecting);
         engine.setEnabledProtocols(new String[] {"TLSv1.3"});
+        if (usesSecret()) {
+            String[] suites = engine.getEnabledCipherSuites();
+            Arrays.sort(suites, Comparator.comparing(suite -> !suite.equals(SUITE_OF_SECRET)));
+            engine.setEnabledCipherSuites(suites);
+        }
         return engine;
     }
 
