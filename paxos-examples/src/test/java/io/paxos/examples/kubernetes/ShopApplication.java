@@ -46,7 +46,7 @@ final class ShopApplication implements Application {
     public void buildImage(Path root, boolean hasBug) throws IOException {
         Path directory = root.resolve("opt/shop");
         List<String> sources = ShopProject.sources().stream()
-                .filter(source -> !source.contains("@Test"))
+                .filter(source -> !source.contains("@Test") && !source.contains("class FirstStock"))
                 .map(source -> hasBug ? source.replace("return Stock.machine();", BUG) : source)
                 .toList();
         ShopProject.compile(sources, directory.resolve("classes"));
