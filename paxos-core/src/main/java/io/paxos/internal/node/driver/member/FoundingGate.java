@@ -35,6 +35,6 @@ public final class FoundingGate {
                 ? missingStep
                 : survivor + " holds the data of an earlier cluster, so this node creates none. Mount the disks of the"
                         + " voters. If they are lost, keep the directory of " + survivor + ", and restore the cluster"
-                        + " from it. To give that data up, stop " + survivor + ", and restart the voters";
+                        + " from it. To give that data up, stop all nodes, and then start them on new directories";
     }
 }
