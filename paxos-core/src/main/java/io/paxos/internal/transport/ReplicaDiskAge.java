@@ -19,34 +19,37 @@ import org.jspecify.annotations.Nullable;
  * <p>Belongs to the thread that stores the ledger.
  */
 public final class ReplicaDiskAge {
-    /** Version 0.6.0 ignores hidden files. */
-    private static final String FILE = ".age";
+    /** Version 0.6.0 ignores hidden files. The first use of a disk creates this one empty. */
+    public static final String FILE = ".age";
 
     private final ReplicaDisk disk;
     private final AgeLedger ledger;
     private final MemberId self;
     private @Nullable DirectoryAge copied;
 
-    /** Throws if the disk lacks an age that it has had. A disk without a readable file passes. */
+    /** Throws if the disk lacks an age that it has had. */
     public ReplicaDiskAge(ReplicaDisk disk, AgeLedger ledger, MemberId self) throws IOException {
         this.disk = disk;
         this.ledger = ledger;
         this.self = self;
         this.copied = ledger.age(); // The ledger may be the old copy. It overwrites nothing before it has voted.
         DirectoryAge seen = ledger.lastSeenOf(self);
-        StoredAges stored = seen == null ? null : readOrNull(disk.directory());
         checkIo(
-                seen == null || stored == null || stored.mayHaveHad(seen),
+                seen == null || !disk.isInUse().getAsBoolean() || mayHaveHad(disk.directory(), seen),
                 disk.directory() + " is an older copy than the rest of the host's directory, so its replicas have"
-                        + " forgotten votes. Mount the latest disk. If that is lost, empty this one, start with"
-                        + " --join or join(true), and run host replace " + self.node());
+                        + " forgotten votes. Mount the latest disk. If that is lost, empty this one, including its"
+                        + " hidden files. Then start with --join or join(true), and run host replace " + self.node());
     }
 
-    private static @Nullable StoredAges readOrNull(Storage directory) {
+    private static boolean mayHaveHad(Storage directory, DirectoryAge age) throws IOException {
+        if (directory.status(FILE) == null) {
+            return false; // Only version 0.6.0 has used this disk.
+        }
         try {
-            return StoredAges.decode(SmallFiles.read(directory, FILE, StoredAges.BYTES_MAX));
-        } catch (IOException missingOrDamaged) {
-            return null; // A new disk has no such file, and a move with `cp groups/*` omits it.
+            return StoredAges.decode(SmallFiles.read(directory, FILE, StoredAges.BYTES_MAX))
+                    .mayHaveHad(age);
+        } catch (IOException emptyOrDamaged) {
+            return true;
         }
     }
 

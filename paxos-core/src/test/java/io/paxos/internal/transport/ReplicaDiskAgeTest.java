@@ -73,6 +73,15 @@ class ReplicaDiskAgeTest {
     }
 
     @Test
+    void aCopyFromBeforeTheUpgradeIsRefused() throws IOException {
+        MemoryStorage old = copyOf(groups);
+        start().vote();
+
+        groups = old;
+        assertThrows(IOException.class, this::start);
+    }
+
+    @Test
     void aPowerCutAfterEachStepIsNoCopy() throws IOException {
         Host host = start();
         host.vote();
@@ -104,6 +113,7 @@ class ReplicaDiskAgeTest {
         start().vote();
         MemoryStorage replaced = groups;
         groups = new MemoryStorage();
+        groups.create(ReplicaDiskAge.FILE).close();
         start().voteWithoutRecordingTheCopy();
         start().vote();
 

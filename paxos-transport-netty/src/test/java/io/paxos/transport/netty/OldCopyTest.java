@@ -138,7 +138,9 @@ class OldCopyTest {
         assertTrue(refusal.getMessage().contains(groups + " is an older copy"), refusal::getMessage);
 
         Files.move(groups, home.resolve("snapshot"));
-        Files.move(home.resolve("latest"), groups);
+        copy(home.resolve("latest"), groups);
+        Files.delete(groups.resolve(".age")); // A move with `cp groups/*` omits the hidden files.
+        Files.delete(groups.resolve(".mounted"));
         start(2, role, nodes.directory(2)).awaitReady(TIMEOUT);
         assertEquals(1, write().length);
     }

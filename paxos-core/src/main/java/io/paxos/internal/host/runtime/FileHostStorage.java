@@ -13,6 +13,7 @@ import io.paxos.internal.storage.PathCheck;
 import io.paxos.internal.storage.Storage;
 import io.paxos.internal.storage.Subdirectories;
 import io.paxos.internal.transport.ReplicaDisk;
+import io.paxos.internal.transport.ReplicaDiskAge;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ public final class FileHostStorage implements HostStorage {
         }
         return tree.names().stream()
                 .filter(name -> !name.equals(MARK) && !name.equals(HostLog.DIRECTORY))
-                .filter(name -> !name.equals(Subdirectories.LOCK))
+                .filter(name -> !name.equals(Subdirectories.LOCK) && !name.equals(ReplicaDiskAge.FILE))
                 .toList();
     }
 
@@ -109,6 +110,7 @@ public final class FileHostStorage implements HostStorage {
     @Override
     public void mark() throws IOException {
         if (!isMarked()) {
+            Files.write(pathOf(ReplicaDiskAge.FILE), new byte[0]);
             Files.write(pathOf(MARK), new byte[0]);
         }
     }
