@@ -487,4 +487,23 @@ class AutoJoinSchedulesTest {
 
         assertEquals(voters.stream().map(pod -> pod.directory).toList(), cluster.voters());
     }
+
+    @Test
+    void anOperatorsLearnerMayRestartAfterAVoterHasListedItByMistake() {
+        List<Pod> voters = found(THREE);
+        Pod reader = start(4, THREE);
+        cluster.restart(reader, THREE, StartMode.JOIN);
+        assertInstanceOf(
+                ChangeOutcome.Done.class, change(voters.getFirst(), edits -> edits.addLearner(reader.node(), "")));
+        restartInTurn(voters.subList(0, 1), AutoJoinCluster.ids(1, 2, 3, 4));
+        restartInTurn(voters.subList(0, 1), THREE);
+        cluster.run(5_000);
+
+        reader.process = null;
+        cluster.run(5_000);
+        cluster.restart(reader, THREE, StartMode.JOIN);
+        cluster.run(5_000);
+
+        assertEquals(List.of(reader.node()), learners());
+    }
 }

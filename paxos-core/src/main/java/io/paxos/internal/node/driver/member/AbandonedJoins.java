@@ -6,7 +6,9 @@ import io.paxos.model.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +30,9 @@ final class AbandonedJoins {
     /** When a voter last listed each learner. */
     private final Map<NodeId, Long> listedMillisByLearner = new TreeMap<>();
 
+    /** The learners that this process has seen asking for a vote. */
+    private final Set<NodeId> candidates = new TreeSet<>();
+
     AbandonedJoins(Declarations declarations, Predicate<NodeId> isReachable) {
         this.declarations = declarations;
         this.isReachable = isReachable;
@@ -44,11 +49,15 @@ final class AbandonedJoins {
             if (isListed && !wasDemoted(learner, table)) {
                 listedMillisByLearner.put(learner, nowMillis);
             }
+            if (asksForVote(learner)) {
+                candidates.add(learner);
+            }
         }
+        candidates.removeIf(node -> !current.isLearner(node));
         listedMillisByLearner
                 .entrySet()
                 .removeIf(each -> !current.isLearner(each.getKey())
-                        || (nowMillis - each.getValue() > PAUSED_MILLIS_MAX && wantsNoVote(each.getKey())));
+                        || isChosenByOperator(each.getKey(), nowMillis - each.getValue()));
         return listedMillisByLearner.entrySet().stream()
                 .filter(each -> nowMillis - each.getValue() >= declarations.silenceMillis())
                 .map(Map.Entry::getKey)
@@ -56,9 +65,17 @@ final class AbandonedJoins {
                 .toList();
     }
 
+    private boolean isChosenByOperator(NodeId learner, long unlistedMillis) {
+        long waitMillis = candidates.contains(learner) ? PAUSED_MILLIS_MAX : declarations.silenceMillis();
+        return unlistedMillis >= waitMillis && wantsNoVote(learner);
+    }
+
     private boolean wantsNoVote(NodeId learner) {
-        return isReachable.test(learner)
-                && declarations.runningAs(learner).stream().noneMatch(own -> own.lists(learner));
+        return isReachable.test(learner) && !asksForVote(learner);
+    }
+
+    private boolean asksForVote(NodeId learner) {
+        return declarations.runningAs(learner).stream().anyMatch(own -> own.lists(learner));
     }
 
     private static boolean wasDemoted(NodeId learner, MemberTable table) {
