@@ -13,6 +13,7 @@ import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
+import io.paxos.internal.transport.AgeLedger;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Incarnation;
@@ -31,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Members, frames and greetings that the tests of this package share. Node n1 is the one under test. */
@@ -69,6 +71,11 @@ public final class Fixtures {
     }
 
     static TransportContext local(Transport.Receiver receiver, RateLimitedLog warnings, PeerDirectory directory) {
+        return local(receiver, warnings, directory, null);
+    }
+
+    static TransportContext local(
+            Transport.Receiver receiver, RateLimitedLog warnings, PeerDirectory directory, @Nullable AgeLedger ages) {
         TransportLimits limits = new TransportLimits(
                 FRAME_BYTES_MAX, 1 << 20, false, 256 << 10, 512 << 10, 2, 1, 1_000, 3_000, 1_000, 10, 100);
         HandshakeInfo self = HandshakeInfo.of(introduction(1, 5), 1, NodeId.NONE, FRAME_BYTES_MAX);
@@ -80,7 +87,7 @@ public final class Fixtures {
                 new PeerRegistry(self, directory),
                 new FoundingCheck(directory, limits, System::nanoTime),
                 new DuplicateNodes(limits, System::nanoTime),
-                null,
+                ages,
                 new UnidentifiedConnections(limits.unidentifiedConnectionsMax()),
                 new TransportMetrics(),
                 warnings,

@@ -22,9 +22,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.MessageFrame;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.transport.AgeLedger;
+import io.paxos.internal.transport.DirectoryAge;
 import io.paxos.message.Frame;
 import io.paxos.model.ClusterId;
 import io.paxos.model.FoundingId;
@@ -36,6 +43,7 @@ import io.paxos.transport.netty.internal.member.ControlFrame.Reason;
 import io.paxos.transport.netty.internal.member.ControlFrame.Refusal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -43,7 +51,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The accepting end, fed byte by byte. */
 class InboundConnectionTest {
@@ -54,6 +64,31 @@ class InboundConnectionTest {
     void stop() {
         stopListening(Wire.class, warnings);
         stopListening(InboundConnection.class, errors);
+    }
+
+    /** Another event loop closes a displaced connection, so a frame can still arrive on it. */
+    @Test
+    void aConnectionThatIsDisplacedBeforeItsFirstFrameDeliversNone(@TempDir Path directory) {
+        var ages = new AgeLedger(new FileStorage(directory), Fixtures.member(1), 5, 55, Assertions::fail);
+        ages.onAnnounced(Fixtures.member(2), new DirectoryAge(2, 22, 1));
+        Wire wire = new Wire(null, ages);
+        wire.channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+                ctx.pipeline().remove(this);
+            }
+        });
+        wire.feed(hello(greeting(2, 3)));
+        EmbeddedChannel newer = wire.connect();
+        newer.writeInbound(Unpooled.wrappedBuffer(hello(greeting(2, 4))));
+
+        wire.feed(encoded(heartbeat(2, 3, 1)));
+        newer.writeInbound(Unpooled.wrappedBuffer(encoded(heartbeat(2, 4, 1))));
+
+        assertEquals(List.of(heartbeat(2, 4, 1)), wire.received);
+        assertFalse(wire.channel.isActive());
+        newer.finishAndReleaseAll();
+        wire.finish();
     }
 
     @Test

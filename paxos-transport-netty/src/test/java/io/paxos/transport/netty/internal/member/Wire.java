@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.paxos.internal.message.MessageFrame;
+import io.paxos.internal.transport.AgeLedger;
 import io.paxos.transport.Transport;
 import io.paxos.transport.netty.internal.guard.RateLimitedLog;
 import io.paxos.transport.netty.internal.guard.RecordingAllocator;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** The accepting end of a connection to n1, without sockets: bytes in, bytes and frames out. */
@@ -30,9 +32,16 @@ final class Wire {
 
     /** Passes frames to {@code receiver}, or collects them in {@link #received} if it is null. */
     Wire(Transport.Receiver receiver) {
+        this(receiver, null);
+    }
+
+    Wire(Transport.@Nullable Receiver receiver, @Nullable AgeLedger ages) {
         RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(Wire.class), System::nanoTime);
         local = Fixtures.local(
-                receiver == null ? arriving -> received.add((MessageFrame) arriving) : receiver, warnings);
+                receiver == null ? arriving -> received.add((MessageFrame) arriving) : receiver,
+                warnings,
+                Fixtures.directory(),
+                ages);
         channel = connect();
     }
 
