@@ -39,7 +39,7 @@ public final class SeenSlot {
         raise(lastPlaced, write);
     }
 
-    /** Forgets the slot, because the log was deleted on purpose. */
+    /** Forgets the slot, because a restored cluster has created the log again. */
     public void forget() {
         slot.set(0);
     }

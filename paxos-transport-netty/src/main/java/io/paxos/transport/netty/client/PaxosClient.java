@@ -262,9 +262,8 @@ public interface PaxosClient extends ReplicatedLog, ReplicatedGroups, AutoClosea
      * wait and the {@link PaxosClientBuilder#timeout} have passed. It reports a trimmed position only if no connected
      * node has it. Holds and releases go to all nodes, and again after each reconnect.
      *
-     * <p>A reader never follows the client to another log, as after a restore. It fails with an
-     * {@link io.paxos.OtherLogException}. This method returns a new reader once that has happened, or once the client
-     * has followed a restore. The new reader has no holds.
+     * <p>A reader never follows the client to another log, as after a restore. Once it has failed with an
+     * {@link io.paxos.OtherLogException}, this method returns a new reader. That one has no holds.
      * After a split, the client of a key also returns a new reader, and the earlier one stays with its group.
      *
      * <p>Each call counts towards {@link PaxosClientBuilder#inFlightReadsMax}. At most 12 reads wait at each node.

@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.Backup;
 import io.paxos.BackupListener;
+import io.paxos.HostBuilder;
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.NoLeaderException;
@@ -30,6 +31,7 @@ import io.paxos.Watch;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
+import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.NettyTransport;
@@ -59,6 +61,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class LostHistoryTest {
     private static final byte[] ONE = bytesOf(1);
+    private static final int TENANT = 70;
     private static final Duration SHORT = Duration.ofMillis(50);
     private static final String LOSS = "the cluster has lost what this client has seen: ";
     private static final String EMPTY = LOSS + "its nodes now belong to another cluster, which began empty";
@@ -300,7 +303,7 @@ class LostHistoryTest {
     }
 
     @Test
-    void theNextReaderFollowsARestoreAndTheOldOneFails() throws Exception {
+    void aReaderReportsARestoreAndTheNextOneFollowsIt() throws Exception {
         writeAfterASnapshot().close();
         LogReader old = client.reader();
         Position reached = read(old, Position.FIRST, 11);
@@ -309,6 +312,7 @@ class LostHistoryTest {
         serve(restored);
         assertEquals(2, increment(client));
 
+        assertThrows(OtherLogException.class, () -> client.reader().readAndWait(reached, TIMEOUT));
         assertEquals(restored.reader().logId().join(), client.reader().logId().join());
         assertThrows(OtherLogException.class, () -> old.readAndWait(reached, TIMEOUT));
     }
@@ -457,8 +461,89 @@ class LostHistoryTest {
                             .value()));
             assertEquals(answer(1, 2), increment(client.log(1)));
             assertEquals(answer(2, 2), increment(client.log(2)));
+            assertThrows(OtherLogException.class, () -> client.log(1).reader().readAndWait(Position.FIRST, TIMEOUT));
             assertNotEquals(oldLog, client.log(1).reader().logId().join());
         }
+    }
+
+    @Test
+    void aGroupThatARewoundClusterCreatesAgainIsLost() throws Exception {
+        try (SocketHosts hosts = startHosts()) {
+            writeToATenantAfterASnapshot(hosts);
+            replaceVolume(hosts, "data", "snapshot");
+            startUnseen(hosts, _ -> {});
+            createTenant(hosts);
+            for (int other = 1; other <= 3; other++) { // The placement's revision passes that of the client.
+                hosts.host(1).createGroupIfAbsent(TENANT + other, TIMEOUT).join();
+            }
+            hosts.stop(1);
+            hosts.clientPort(port).startHost(1);
+
+            String reason = LOSS + "group 70 was created again";
+            assertFails(client.log(TENANT).query(ReadLevel.LINEARIZABLE, ONE), reason);
+            assertFails(client.log(TENANT).query(ReadLevel.LOCAL, ONE), reason);
+            assertInstanceOf(
+                    Outcome.Refused.class, client.log(TENANT).execute(ONE).join());
+        }
+    }
+
+    @Test
+    void aGroupThatARestoredClusterCreatesAgainIsFollowed() throws Exception {
+        try (SocketHosts hosts = startHosts()) {
+            writeToATenantAfterASnapshot(hosts);
+            replaceVolume(hosts, "data", null);
+            startUnseen(hosts, host -> host.cluster("test-2").restoring(true));
+            hosts.host(1).restoreStoppedGroups(root.resolve("snapshot"), new BackupListener() {}, TIMEOUT);
+            createTenant(hosts);
+            hosts.stop(1);
+            hosts.clientPort(port).startHost(1, host -> host.cluster("test-2"));
+
+            var answer = client.log(TENANT).query(ReadLevel.LINEARIZABLE, ONE);
+
+            assertEquals(SocketHosts.answer(TENANT, 1), numberOf(answer.join().value()));
+        }
+    }
+
+    @Test
+    void theChildOfARewoundGroupIsLostToo() throws Exception {
+        try (SocketHosts hosts = startHosts()) {
+            String key = SocketHosts.keyIn(HashSlots.COUNT / 4 + 1, 100);
+            byte[] count = SocketHosts.keyed(key);
+            client.forKey(key).submitAndWait(count, TIMEOUT);
+            snapshotAndRestart(hosts);
+            client.forKey(key).submitAndWait(count, TIMEOUT);
+            replaceVolume(hosts, "data", "snapshot");
+            startUnseen(hosts, _ -> {});
+            int child = hosts.host(1).splitGroup(1, TIMEOUT);
+            hosts.stop(1);
+            hosts.clientPort(port).startHost(1);
+            until("the new routes", () -> client.groupOf(key).join() == child);
+
+            assertFails(client.forKey(key).query(ReadLevel.LINEARIZABLE, count), LOSS);
+            assertInstanceOf(
+                    Outcome.Refused.class, client.forKey(key).execute(count).join());
+        }
+    }
+
+    private void writeToATenantAfterASnapshot(SocketHosts hosts) throws IOException {
+        increment(client.log(1));
+        snapshotAndRestart(hosts);
+        createTenant(hosts);
+        for (int i = 0; i < 20; i++) {
+            increment(client.log(TENANT));
+        }
+    }
+
+    private static void createTenant(SocketHosts hosts) {
+        hosts.host(1).createGroupIfAbsent(TENANT, TIMEOUT).join();
+        hosts.host(1).log(TENANT).submitAndWait(ONE, TIMEOUT);
+    }
+
+    /** Starts the host on a port that the client does not know. */
+    private static void startUnseen(SocketHosts hosts, Consumer<HostBuilder<SocketHosts.Sum>> settings)
+            throws IOException {
+        hosts.clientPort(Ports.free()).startHost(1, settings);
+        hosts.host(1).awaitReady(TIMEOUT);
     }
 
     private SocketHosts startHosts() throws IOException {
@@ -532,6 +617,7 @@ class LostHistoryTest {
                 .stateMachine(new Count())
                 .start();
         running.push(node);
+        node.awaitReady(TIMEOUT); // An earlier copy of its directory would belong to no cluster.
         return node;
     }
 

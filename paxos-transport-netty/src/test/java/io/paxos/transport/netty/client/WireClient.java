@@ -3,6 +3,7 @@ package io.paxos.transport.netty.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
@@ -18,6 +19,7 @@ public final class WireClient implements AutoCloseable {
 
     private final Socket socket;
     private int group;
+    private boolean knowsEpochs = true;
 
     public WireClient(InetSocketAddress endpoint, ClientMessage... first) throws IOException {
         this(new Socket(endpoint.getAddress(), endpoint.getPort()));
@@ -33,6 +35,9 @@ public final class WireClient implements AutoCloseable {
 
     /** Sends the messages in one write. */
     public void send(ClientMessage... messages) throws IOException {
+        if (messages.length > 0 && messages[0] instanceof ClientMessage.Hello hello) {
+            knowsEpochs = hello.versionMax() >= ClientCodec.EPOCHS_VERSION;
+        }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Stream.of(messages).map(ClientCodec::encode).forEach(bytes::writeBytes);
         bytes.writeTo(socket.getOutputStream());
@@ -50,6 +55,7 @@ public final class WireClient implements AutoCloseable {
             group = next.number();
             return expect(type);
         }
+        assertTrue(knowsEpochs || !(message instanceof ClientMessage.Epochs), "a client of version 5 has got epochs");
         boolean isReport = message instanceof ClientMessage.Founded
                 || message instanceof ClientMessage.Leader
                 || (message instanceof ClientMessage.Epochs && type != ClientMessage.Epochs.class)

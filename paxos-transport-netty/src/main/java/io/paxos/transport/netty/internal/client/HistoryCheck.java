@@ -114,7 +114,7 @@ final class HistoryCheck {
         if (loss() != null) {
             return;
         }
-        if (read.isTooOld(answer)) {
+        if (read.isTooOld(answer) && answer.slot() < seen.slot()) { // The slot may be forgotten by now.
             verdict.onLost(
                     "its log ends at slot " + answer.slot() + ", but had reached slot " + seen.slot(), answer.slot());
         } else {

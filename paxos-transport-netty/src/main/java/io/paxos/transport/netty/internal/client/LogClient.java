@@ -28,6 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -123,6 +124,18 @@ public final class LogClient implements RemoteReads.Port {
     /** Returns how this log has lost what the client has seen, or null. */
     public @Nullable String loss() {
         return history.loss();
+    }
+
+    /** Returns whether a connected node has shown what the client has seen. Otherwise begins that check. */
+    public boolean confirmHistory(long nowMillis) {
+        boolean isConfirmed = history.loss() == null
+                && IntStream.range(0, links.size())
+                        .anyMatch(link ->
+                                links.get(link).isOpen() && !links.get(link).isIncoming() && history.isChecked(link));
+        if (!isConfirmed) {
+            history.probe(nowMillis);
+        }
+        return isConfirmed;
     }
 
     /** Records that the list of links has grown by one. */

@@ -2,7 +2,6 @@
 package io.paxos.transport.netty.internal.client;
 
 import io.paxos.OtherLogException;
-import io.paxos.internal.model.Founding;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
@@ -114,12 +113,6 @@ final class LogLinks {
             other = other == null ? states.get(link).otherLog : other;
         }
         return other == null ? null : new OtherLogException(logId, other);
-    }
-
-    /** Returns whether the connected nodes serve only another log, which a restore has created. */
-    boolean isRestored() {
-        return otherLogFailure() != null
-                && states.stream().anyMatch(state -> state.otherLog != null && Founding.isOfRestore(state.otherLog));
     }
 
     /** Returns whether the next connection will show if the reader's log still exists. */

@@ -11,26 +11,17 @@ public final class ReaderBinding {
         /** The failure of all further calls, once a newer reader has moved to another log. */
         @Nullable
         OtherLogException end;
-
-        /** Whether the client has followed a restore, so that a new reader should replace those of this log. */
-        volatile boolean isRestored;
     }
 
     /** Null before the reader's first call. */
     @Nullable
-    volatile Period period;
+    Period period;
 
     /** The group of the reader's first call, or 0. A position would skip entries in the child of a split. */
     volatile int group;
 
-    /** Whether a call has reported another log. */
+    /** Whether a call has reported another log. Only then may a new reader replace this one. */
     volatile boolean hasMetOtherLog;
-
-    /** Returns whether a new reader may replace this one. Only a restore allows that before a call has failed. */
-    boolean hasLostItsLog() {
-        Period bound = period;
-        return hasMetOtherLog || (bound != null && bound.isRestored);
-    }
 
     /** Returns the reader's group. The owner of the key becomes that group at the first call. */
     public int bindTo(int owner) {

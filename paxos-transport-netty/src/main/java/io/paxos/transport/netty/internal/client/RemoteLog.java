@@ -150,7 +150,6 @@ final class RemoteLog {
 
     void onOpened(int link) {
         links.onOpened(link);
-        period.isRestored = links.isRestored();
         holds.values().forEach(hold -> hold.onOpened(link));
         activeHolds.addAll(holds.values());
     }

@@ -31,11 +31,11 @@ public final class RemoteLogReader implements LogReader {
         this.rewinds = new RewindGuard(loop::connectionCount, new MarkCheck(this::fetch, this::end), binding);
     }
 
-    /** Returns whether the reader has lost its log, or its key has another group. */
+    /** Returns whether a call has failed with an {@link io.paxos.OtherLogException}, or its key has another group. */
     public boolean isOutdated() {
         int first = binding.group;
         int owner = loop.groupOf(target);
-        return binding.hasLostItsLog() || (first != 0 && owner != 0 && owner != first);
+        return binding.hasMetOtherLog || (first != 0 && owner != 0 && owner != first);
     }
 
     @Override

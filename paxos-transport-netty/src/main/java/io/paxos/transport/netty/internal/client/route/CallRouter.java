@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.client.route;
 
+import io.paxos.LogOrigin;
 import io.paxos.Outcome.Reason;
 import io.paxos.internal.group.sender.KeyRouter;
 import io.paxos.internal.node.client.ClientRefusals;
@@ -330,7 +331,7 @@ public final class CallRouter {
             hosts.update();
         }
         for (GroupClient group = changedGroups.poll(); group != null; group = changedGroups.poll()) {
-            group.flush(denials, nowMillis);
+            group.flush(denials, group.hasBeenSeen() ? null : seenAncestorOf(group.number()), nowMillis);
             if (group.log.isBusy()) {
                 busyGroups.add(group);
             }
@@ -339,6 +340,28 @@ public final class CallRouter {
         if (hasGroups()) {
             routes.flush(!parked.isEmpty() || !queries.isEmpty(), history.isForeign(), nowMillis);
         }
+    }
+
+    /** Returns the nearest running group that the client has used, and from which splits have created this one. */
+    private @Nullable GroupClient seenAncestorOf(int number) {
+        RouteTable table = routes.table();
+        if (table == null) {
+            return null;
+        }
+        int ancestor = number;
+        for (int left = table.groupCount(); left > 0; left--) { // Faulty routes could have a cycle.
+            GroupRoute route = table.group(ancestor);
+            LogOrigin origin = route == null ? null : route.origin();
+            if (origin == null) {
+                break;
+            }
+            ancestor = origin.parent();
+            GroupClient used = groups.get(ancestor);
+            if (used != null && used.hasBeenSeen() && used.isRunning()) {
+                return used;
+            }
+        }
+        return null;
     }
 
     private String denialOfRoot() {
@@ -363,7 +386,7 @@ public final class CallRouter {
 
     private @Nullable String lossOfAnyGroup() {
         return groups.values().stream()
-                .map(group -> group.log.loss())
+                .map(GroupClient::loss)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);

@@ -13,12 +13,14 @@ import io.paxos.transport.netty.internal.client.InFlightLimiter;
 import io.paxos.transport.netty.internal.client.LogClient;
 import io.paxos.transport.netty.internal.client.NodeConnection;
 import io.paxos.transport.netty.internal.client.NodeSelector;
+import io.paxos.transport.netty.internal.client.RewindVerdict;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Joined;
 import io.paxos.transport.netty.internal.wire.ClientMessage.NotHosted;
 import io.paxos.transport.netty.internal.wire.GroupRoute;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -45,6 +47,10 @@ final class GroupClient {
     /** The log of the session. It stays set while the group is stopped. */
     private FoundingId founding = FoundingId.NONE;
 
+    /** The last log that the client has used. It also stays set when another cluster replaces this one. */
+    private FoundingId followed = FoundingId.NONE;
+
+    private boolean isCreatedAgain;
     private boolean isChanged;
 
     GroupClient(
@@ -84,22 +90,57 @@ final class GroupClient {
 
     void follow(GroupRoute next) {
         route = next;
-        if (!next.founding().isNone() && !founding.isNone() && !next.founding().equals(founding)) {
-            String change = "group " + next.number() + " was restored";
-            LOG.warn("{}: starting a new session, because {}", settings.name(), change);
-            onLogReplaced(change);
-            if (!Founding.isOfRestore(next.founding())) {
-                log.seen().forget(); // The same cluster has deleted the group, and has created it again.
+        FoundingId id = next.founding();
+        if (!id.isNone()) {
+            boolean beginsEmpty = !followed.isNone() && !id.equals(followed) && !Founding.isOfRestore(id);
+            // A cluster never reuses a number, unless it has lost its placement.
+            isCreatedAgain = beginsEmpty && !founding.isNone() && log.seen().slot() > 0;
+            if (!isCreatedAgain) {
+                adopt(id, beginsEmpty);
             }
         }
-        if (!next.founding().isNone()) {
-            founding = next.founding();
+        if (isCreatedAgain) {
+            closeLinks();
+            return;
         }
         next.voters().forEach(this::addLinkIfAbsent);
         next.learners().forEach(this::addLinkIfAbsent);
         for (int index = 0; index < links.size(); index++) {
             updateRole(index);
         }
+    }
+
+    private void adopt(FoundingId id, boolean beginsEmpty) {
+        if (!founding.isNone() && !id.equals(founding)) {
+            String change = "group " + route.number() + " was restored";
+            LOG.warn("{}: starting a new session, because {}", settings.name(), change);
+            onLogReplaced(change);
+        }
+        if (beginsEmpty) {
+            log.seen().forget(); // The backup of a restored cluster has lacked this group.
+        }
+        founding = id;
+        followed = id;
+    }
+
+    /** Returns how this group has lost what the client has seen, or null. */
+    @Nullable
+    String loss() {
+        return isCreatedAgain
+                ? RewindVerdict.describeLoss("group " + route.number() + " was created again, without a restore")
+                : log.loss();
+    }
+
+    boolean isRunning() {
+        return !route.founding().isNone();
+    }
+
+    int number() {
+        return route.number();
+    }
+
+    boolean hasBeenSeen() {
+        return log.seen().slot() > 0;
     }
 
     private void addLinkIfAbsent(NodeId host) {
@@ -154,13 +195,15 @@ final class GroupClient {
 
     // ---- connections ------------------------------------------------------------------------------------------------
 
-    void flush(Denials denials, long nowMillis) {
+    /** @param ancestor a group whose state this one has inherited. It must still have what the client has seen */
+    void flush(Denials ofCluster, @Nullable GroupClient ancestor, long nowMillis) {
         isChanged = false;
+        Denials denials = ofCluster.withLoss(isCreatedAgain ? loss() : ancestor == null ? null : ancestor.loss());
         if (founding.isNone() && nowMillis - createdMillis < START_MILLIS) {
             reloadRoutes.run();
         }
-        for (int index = 0; index < links.size(); index++) {
-            links.get(index).join(founding, nowMillis);
+        if (ancestor == null || ancestor.log.confirmHistory(nowMillis)) {
+            links.forEach(link -> link.join(founding, nowMillis));
         }
         log.flush(denials, nowMillis);
         log.completeReadyWaiters(denials, log::isLeaderKnown, nowMillis);
