@@ -191,7 +191,9 @@ class AutoJoinTest {
         PaxosNode fourth = startEmpty(4, "n1,n2,n3,n4");
 
         awaitReason(fourth, "waits for its admission");
-        awaitReason(fourth, "If that cluster no longer exists, stop all nodes, and empty all their directories");
+        awaitReason(
+                fourth,
+                "If that cluster no longer exists, stop all nodes, keep their data, and start them on new directories");
     }
 
     @Test

@@ -34,7 +34,7 @@ final class CopyMarker {
     static void create(Storage storage, MemberId self, long boot) {
         try {
             Identity owner = JournalDirectory.readIdentity(storage);
-            if (owner.self().equals(self) && owner.boot() == boot) {
+            if (owner.self().equals(self) && owner.boot() == boot && storage.status(FILE) == null) {
                 try (StorageFile marker = storage.create(FILE)) {
                     marker.force();
                 }

@@ -37,8 +37,9 @@ public final class ReplicaDiskAge {
         checkIo(
                 seen == null || !disk.isInUse().getAsBoolean() || mayHaveHad(disk.directory(), seen),
                 disk.directory() + " is an older copy than the rest of the host's directory, so its replicas have"
-                        + " forgotten votes. Mount the latest disk. If that is lost, empty this one, including its"
-                        + " hidden files. Then start with --join or join(true), and run host replace " + self.node());
+                        + " forgotten votes. Mount the latest disk there. If that is lost, replace " + disk.directory()
+                        + " with a new, empty directory, and keep the rest. Then start with --join or join(true),"
+                        + " and run host replace " + self.node());
     }
 
     private static boolean mayHaveHad(Storage directory, DirectoryAge age) throws IOException {

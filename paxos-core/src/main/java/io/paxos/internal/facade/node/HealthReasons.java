@@ -248,7 +248,8 @@ public final class HealthReasons {
         if (mode.isAutomatic() && cluster.membership() == null) {
             return PlanMismatch.awaitsAdmission(status.node()) + "; asking " + status.waitingFor()
                     + (mode.mayFound()
-                            ? ". If that cluster no longer exists, stop all nodes, and empty all their directories"
+                            ? ". If that cluster no longer exists, stop all nodes, keep their data, and start them on"
+                                    + " new directories"
                             : ". If no cluster exists yet, turn off join and delete this directory, which can only"
                                     + " join one");
         }

@@ -134,7 +134,7 @@ final class AutoJoinPlan {
             if (!objectors.isEmpty()) {
                 noteWaiting(node, describeObjection(objectors, node));
             } else if (running.isEmpty()) {
-                noteWaiting(node, "start it with the same configuration");
+                noteWaiting(node, "start it with the same configuration, or take it out of the lists");
             } else if (newcomer == null) {
                 noteWaiting(node, "its directory has voted before. Start it with an empty one");
             } else {
