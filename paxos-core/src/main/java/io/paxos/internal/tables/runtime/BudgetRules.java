@@ -31,7 +31,7 @@ record BudgetRules(MembershipStatus membership, TableUsage usage) {
 
     private boolean holdsRows(MemberStatus voter) {
         long bytes = usage.budgets().bytesByNode().getOrDefault(voter.node().number(), MemberBudgets.UNLIMITED);
-        return voter.reachable() && bytes != MemberBudgets.UNLIMITED && bytes >= usage.bytes();
+        return voter.reachable() && !voter.hasLostVote() && bytes != MemberBudgets.UNLIMITED && bytes >= usage.bytes();
     }
 
     /**

@@ -57,6 +57,7 @@ class BudgetRulesTest {
     void aVoterThatIsTooSmallLimitsTheOthersOnlyIfTheyNeedIt() {
         assertFalse(rulesOf(running(1), running(2), running(3)).limitsOthers(2, 499));
         assertTrue(rulesOf(running(1), running(2), down(3)).limitsOthers(2, 499));
+        assertTrue(rulesOf(running(1), running(2), voter(3, 0, true)).limitsOthers(2, 499));
     }
 
     @Test
