@@ -111,6 +111,7 @@ public final class FileHostStorage implements HostStorage {
     public void mark() throws IOException {
         if (!isMarked()) {
             Files.write(pathOf(ReplicaDiskAge.FILE), new byte[0]);
+            force(); // A mark without that file would make the disk look like an old copy.
             Files.write(pathOf(MARK), new byte[0]);
         }
     }
