@@ -525,6 +525,28 @@ class LostHistoryTest {
         }
     }
 
+    @Test
+    void aLostSplitIsNoticedAlthoughThePlacementHasGrownAgain() throws Exception {
+        try (SocketHosts hosts = startHosts()) {
+            String key = SocketHosts.keyIn(HashSlots.COUNT / 4 + 1, 100);
+            byte[] count = SocketHosts.keyed(key);
+            snapshotAndRestart(hosts);
+            hosts.host(1).splitGroup(1, TIMEOUT);
+            client.forKey(key).submitAndWait(count, TIMEOUT);
+            replaceVolume(hosts, "data", "snapshot");
+            startUnseen(hosts, _ -> {});
+            for (int other = 1; other <= 8; other++) {
+                hosts.host(1).createGroupIfAbsent(TENANT + other, TIMEOUT).join();
+            }
+            hosts.stop(1);
+            hosts.clientPort(port).startHost(1);
+
+            String reason = LOSS + "its placement lacks the split that has created group 3";
+            assertFails(client.forKey(key).query(ReadLevel.LINEARIZABLE, count), reason);
+            assertFails(client.forKey(key).query(ReadLevel.LOCAL, count), reason);
+        }
+    }
+
     private void writeToATenantAfterASnapshot(SocketHosts hosts) throws IOException {
         increment(client.log(1));
         snapshotAndRestart(hosts);

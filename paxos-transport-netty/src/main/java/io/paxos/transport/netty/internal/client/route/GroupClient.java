@@ -53,6 +53,9 @@ final class GroupClient {
     private boolean isCreatedAgain;
     private boolean isChanged;
 
+    /** Why the last {@link #flush} has joined no replica, or null. */
+    private @Nullable String obstacle;
+
     GroupClient(
             GroupRoute route,
             ClientSettings settings,
@@ -77,6 +80,9 @@ final class GroupClient {
     }
 
     private String describe() {
+        if (obstacle != null) {
+            return obstacle;
+        }
         return route.founding().isNone()
                 ? "group " + route.number() + " waits for its first start, or for a restore"
                 : "group " + route.number() + " is on " + LogClient.describe(links);
@@ -202,8 +208,12 @@ final class GroupClient {
         if (founding.isNone() && nowMillis - createdMillis < START_MILLIS) {
             reloadRoutes.run();
         }
+        obstacle = denials.ofLoss();
         if (ancestor == null || ancestor.log.confirmHistory(nowMillis)) {
             links.forEach(link -> link.join(founding, nowMillis));
+        } else if (obstacle == null) {
+            obstacle = "group " + number() + " was split from group " + ancestor.number() + ", which must first show"
+                    + " what this client has seen; " + ancestor.describe();
         }
         log.flush(denials, nowMillis);
         log.completeReadyWaiters(denials, log::isLeaderKnown, nowMillis);
