@@ -4,6 +4,7 @@ package io.paxos.consumer;
 import io.paxos.LogPage;
 import io.paxos.internal.facade.LogMark;
 import io.paxos.internal.node.callback.ConsumerThreads;
+import io.paxos.model.Position;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ final class ConsumerProgress {
     // Guarded by this object's monitor.
     private Optional<ConsumerPosition> stored = Optional.empty();
     private long appliedSlot;
+    /** No entry before this slot needs the store now. */
+    private long passedSlot;
+
     private long completeAtNanos;
     /** The oldest observation that the store has not reached. It lets a reader that never reaches the end show lag. */
     private @Nullable AppliedMark mark;
@@ -38,6 +42,12 @@ final class ConsumerProgress {
             mark = null;
         }
         stored = position;
+        passedSlot = 0;
+    }
+
+    /** Records that the entries before this position are stored, or are {@link PostponedEntries}. */
+    synchronized void onPassed(Position next) {
+        passedSlot = next.slot();
     }
 
     synchronized void onRead(LogPage page) {
@@ -64,8 +74,10 @@ final class ConsumerProgress {
     }
 
     private long nextSlot() {
-        return stored.map(position -> LogMark.decode(position.next()).next().slot())
+        long storedSlot = stored.map(
+                        position -> LogMark.decode(position.next()).next().slot())
                 .orElse(1L);
+        return Math.max(storedSlot, passedSlot);
     }
 
     synchronized ConsumerStatus status() {

@@ -10,6 +10,7 @@ import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.LogMark;
 import io.paxos.internal.facade.MarkCheck;
+import io.paxos.internal.node.callback.TableWrites;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -82,6 +84,7 @@ final class GroupConsumer {
     private final boolean warnsOfMissedHolds;
     private final MissedHolds missedHolds;
     private final PositionWaiters waiters = new PositionWaiters();
+    private final PostponedEntries postponed = new PostponedEntries();
 
     private Optional<ConsumerPosition> stored = Optional.empty();
     /** A failure that is permanent unless the stored position has changed. */
@@ -141,6 +144,7 @@ final class GroupConsumer {
         Throwable failure = position.equals(stored) ? suspected : null;
         suspected = null;
         stored = position;
+        postponed.clear();
         progress.onLoaded(position);
         if (failure != null) {
             onPermanentFailure.accept(this, failure);
@@ -244,7 +248,7 @@ final class GroupConsumer {
             return;
         }
         lastRead = context.request(
-                () -> cursor.reader.read(cursor.next(), turn == null ? WAIT : Duration.ZERO),
+                () -> cursor.reader.read(postponed.nextAfter(cursor.next()), turn == null ? WAIT : Duration.ZERO),
                 page -> onPage(cursor, page, turn),
                 failure -> {
                     lastRead = null;
@@ -258,8 +262,15 @@ final class GroupConsumer {
         progress.onRead(page);
         if (isEnded) {
             context.turns.end(turn);
-        } else if (page.entries().isEmpty() && page.next().equals(cursor.next())) {
+            return;
+        }
+        boolean waits = !waiters.awaitsBetween(cursor.next(), page.next())
+                && postponed.add(cursor.next(), page, context.threads.nowNanos());
+        if (!waits && postponed.release()) {
+            read(cursor, turn);
+        } else if (waits || (page.entries().isEmpty() && page.next().equals(cursor.next()))) {
             context.turns.end(turn);
+            progress.onPassed(page.next());
             onConsumed();
             if (++idleReads < IDLE_READS_PER_HOLD) {
                 read(cursor, null);
@@ -278,12 +289,13 @@ final class GroupConsumer {
         Optional<ConsumerPosition> previous = stored;
         boolean isTrusted = hasStoredPosition;
         boolean isBehind = page.next().slot() <= page.appliedSlot();
+        Callable<Boolean> save = () -> {
+            context.store.store(group, page.entries(), previous, advanced.position());
+            // A store that forgets positions would repeat or lose entries only at the next start.
+            return isTrusted || !loadPosition().equals(previous);
+        };
         context.callStore(
-                () -> {
-                    context.store.store(group, page.entries(), previous, advanced.position());
-                    // A store that forgets positions would repeat or lose entries only at the next start.
-                    return isTrusted || !loadPosition().equals(previous);
-                },
+                () -> TableWrites.observe(postponed::onTableWrite, save),
                 hasAdvanced -> {
                     context.turns.releasePage();
                     if (!isEnded) {

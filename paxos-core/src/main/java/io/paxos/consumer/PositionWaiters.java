@@ -38,6 +38,14 @@ final class PositionWaiters {
         };
     }
 
+    /** Returns whether a caller waits for a position after the first one, up to the second one. */
+    boolean awaitsBetween(Position stored, Position read) {
+        return waiters.stream()
+                .anyMatch(waiter -> waiter.target != null
+                        && waiter.target.compareTo(stored) > 0
+                        && waiter.target.compareTo(read) <= 0);
+    }
+
     /** Also forgets the callers that have stopped waiting. */
     void onReached(@Nullable Position position) {
         reached = position;

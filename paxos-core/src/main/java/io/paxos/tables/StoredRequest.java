@@ -9,6 +9,7 @@ import io.paxos.internal.base.Sha256;
 import io.paxos.internal.tables.batch.CallFailures;
 import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.codec.OrderedText;
+import io.paxos.internal.tables.state.CompactRequests;
 import io.paxos.internal.tables.state.RowKeys;
 import io.paxos.internal.tables.state.TableLimits;
 import io.paxos.typed.Codec;
@@ -22,11 +23,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The id of an update that runs once. The id is a row like any other, so two nodes that both find it absent conflict.
  * The row holds a hash of the fingerprint, a byte that is 0 for a null result, and the result.
+ *
+ * <p>After the switch of formats, the row is one of the {@link CompactRequests}. Each run reads both keys, because the
+ * nodes do not all see the switch at the same time.
  */
 final class StoredRequest<R extends @Nullable Object> {
     private static final int HASH_BYTES = 16;
 
+    private static final int COMPACT_HASH_BYTES = 8;
+
     private final byte[] key;
+    private final byte[] compactKey;
     private final byte[] hash;
     private final Codec<@NonNull R> results;
 
@@ -34,30 +41,40 @@ final class StoredRequest<R extends @Nullable Object> {
         checkArgument(!Objects.requireNonNull(id, "requestId").isBlank(), "the request id is blank");
         this.key = RowKeys.requestOf(
                 CallFailures.requireSize("a request id", OrderedText.encode(id), TableLimits.KEY_BYTES_MAX));
+        this.compactKey = RowKeys.compactRequestOf(Arrays.copyOf(Sha256.of(key), HASH_BYTES));
         byte[] content = OrderedText.encode(Objects.requireNonNull(fingerprint, "fingerprint"));
         this.hash = Arrays.copyOf(Sha256.of(content), HASH_BYTES);
         this.results = Objects.requireNonNull(results, "results");
     }
 
     /** Returns a function that returns the stored result, or else runs the given one and stores its result. */
-    Function<Rows, R> around(Function<Rows, R> function, UpdateAttempt attempt) {
+    Function<Rows, R> around(Function<Rows, R> function, UpdateAttempt attempt, boolean isCompact) {
         return rows -> {
             byte[] stored = attempt.get(key);
             if (stored != null) {
-                return resultIn(stored);
+                return resultIn(stored, 0, HASH_BYTES);
+            }
+            stored = attempt.get(compactKey);
+            if (stored != null) {
+                return resultIn(stored, CompactRequests.EXPIRY_BYTES, COMPACT_HASH_BYTES);
             }
             R result = function.apply(rows);
-            attempt.put(key, rowOf(result));
+            if (isCompact) {
+                attempt.put(compactKey, rowOf(result, CompactRequests.EXPIRY_BYTES, COMPACT_HASH_BYTES));
+            } else {
+                attempt.put(key, rowOf(result, 0, HASH_BYTES));
+            }
             return result;
         };
     }
 
-    private byte[] rowOf(R result) {
-        byte[] head = Arrays.copyOf(hash, HASH_BYTES + 1);
+    private byte[] rowOf(R result, int hashStart, int hashBytes) {
+        byte[] head = new byte[hashStart + hashBytes + 1];
+        System.arraycopy(hash, 0, head, hashStart, hashBytes);
         if (result == null) {
             return head;
         }
-        head[HASH_BYTES] = 1;
+        head[head.length - 1] = 1;
         byte[] encoded = CallFailures.requireSize(
                 "a stored result",
                 JsonCodecs.encodeReadable(results, result),
@@ -66,16 +83,15 @@ final class StoredRequest<R extends @Nullable Object> {
     }
 
     @SuppressWarnings("NullAway") // The first run has returned null.
-    private R resultIn(byte[] stored) {
-        if (stored.length <= HASH_BYTES || !Arrays.equals(stored, 0, HASH_BYTES, hash, 0, HASH_BYTES)) {
+    private R resultIn(byte[] stored, int hashStart, int hashBytes) {
+        int hashEnd = hashStart + hashBytes;
+        if (stored.length <= hashEnd || !Arrays.equals(stored, hashStart, hashEnd, hash, 0, hashBytes)) {
             throw new TableException(
                     TableException.Reason.REQUEST_ID_REUSED,
                     "an earlier request had the same id, but another fingerprint; use a new id for a new request");
         }
         try {
-            return stored[HASH_BYTES] == 0
-                    ? null
-                    : results.decode(Arrays.copyOfRange(stored, HASH_BYTES + 1, stored.length));
+            return stored[hashEnd] == 0 ? null : results.decode(Arrays.copyOfRange(stored, hashEnd + 1, stored.length));
         } catch (IllegalArgumentException refused) {
             PaxosException committed = CallFailures.of(new Outcome.DoneResultGone(Optional.empty()));
             committed.initCause(refused);

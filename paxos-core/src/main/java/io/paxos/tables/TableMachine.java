@@ -64,7 +64,8 @@ public final class TableMachine implements NodeAwareStateMachine {
     }
 
     /**
-     * Sets the time for which {@link Tables#updateOnce} on this node stores a result.
+     * Sets the minimum time for which {@link Tables#updateOnce} on this node stores a result. The result stays longer
+     * while there is space.
      *
      * @param retention from 1 second to 365 days. The default is one hour
      */

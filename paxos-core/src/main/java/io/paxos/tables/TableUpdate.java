@@ -14,11 +14,20 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One update of the application: runs its function with typed rows, and reports its end as a result or exception. */
 final class TableUpdate<R extends @Nullable Object> extends FutureCall {
     private static final int NAMED_TABLES_MAX = 16;
+
+    private static final class UpdateCaller extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        UpdateCaller() {
+            super("the caller of the update");
+        }
+    }
 
     private final Tables tables;
     private final Function<Rows, R> function;
@@ -47,7 +56,16 @@ final class TableUpdate<R extends @Nullable Object> extends FutureCall {
     protected @Nullable Object run(UpdateAttempt attempt) {
         Rows rows = new Rows(tables.declarations, attempt, this::remember);
         return FunctionScope.run(
-                request == null ? function : request.around(function, attempt), rows, tables::usesNewFormats);
+                request == null
+                        ? function
+                        : request.around(function, attempt, tables.runtime().hasSwitched()),
+                rows,
+                tables::usesNewFormats);
+    }
+
+    @Override
+    protected Object origin() {
+        return function.getClass();
     }
 
     private void remember(Table<?, ?> table) {
@@ -67,11 +85,16 @@ final class TableUpdate<R extends @Nullable Object> extends FutureCall {
         }
     }
 
-    /** Waits for the end. A failure of the library gets the caller's stack trace. */
+    /** Waits for the end. Each failure shows the caller's stack trace, an exception of the function as suppressed. */
     R await() {
         tables.runtime().await(this, ended);
         if (end() instanceof CallEnd.Returned) {
             return result();
+        }
+        // An application may throw one instance again and again.
+        if (end() instanceof CallEnd.Threw(Throwable thrown)
+                && Stream.of(thrown.getSuppressed()).noneMatch(UpdateCaller.class::isInstance)) {
+            thrown.addSuppressed(new UpdateCaller());
         }
         throw TableUpdate.<RuntimeException>unchanged(failure());
     }

@@ -6,7 +6,6 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import io.paxos.NodeBuilder;
 import io.paxos.OverloadedException;
 import io.paxos.PaxosException;
-import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.ResultGoneException;
@@ -130,7 +129,7 @@ public final class Tables {
 
     /**
      * Like {@link #update}, and stores the result as JSON under an id. A repetition on any node returns that result,
-     * and changes nothing. This holds for the {@link TableMachine#requestRetention}.
+     * and changes nothing. This holds at least for the {@link TableMachine#requestRetention}.
      *
      * <p>An exception is not stored, so a repetition runs the function again. Return a final refusal as a value. If
      * this code cannot decode the stored result, the call throws a {@link ResultGoneException}.
@@ -202,17 +201,16 @@ public final class Tables {
 
     /**
      * Calls the listener with the current rows, and again after the table has changed. It skips the states that pass
-     * while the listener is busy. Never blocks. {@link PaxosNode#watch} has the limits.
+     * while the listener is busy. Never blocks. The watch ends only with {@code close}, or with the node.
      *
-     * @param listener runs on a thread of the library, one call at a time. It may block, and call {@link #update}. If
-     *     it throws an exception, the health reports that, and the listener runs again at the next change
+     * @param listener runs on a thread of its own, one call at a time. It may block, and call {@link #update}. If it
+     *     throws, the health reports that, and the listener runs again at the next change
+     * @throws OverloadedException if the node already has 1,024 watches of tables
      */
     public Watch watch(Table<?, ?> table, Consumer<Rows> listener) {
         Objects.requireNonNull(listener, "listener");
         FunctionScope.requireOutside();
-        return runtime()
-                .watches()
-                .start(runtime().node(), table.prefix, PlainText.oneLine(table.name()), () -> show(listener));
+        return runtime().watches().start(table.prefix, PlainText.oneLine(table.name()), () -> show(listener));
     }
 
     private void show(Consumer<Rows> listener) {

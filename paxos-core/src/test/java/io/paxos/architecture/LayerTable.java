@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  *   <li>{@code host} uses {@code snapshot} to check the files of a dormant replica.
  *   <li>{@code host.link} uses {@code node.driver} to read the state of each replica.
  *   <li>{@code host.relay} uses {@code node.apply} and {@code node.work} for the values of reads and pages.
+ *   <li>{@code consumer} uses {@code tables.state} to recognize the entries that a store in tables causes.
  *   <li>{@code tables} uses {@code base.jvm} for the future of an update.
  *   <li>{@code tables.runtime} uses {@code node.callback}, so that a blocked callback delays no other update.
  *   <li>{@code tables.runtime} uses {@code facade} for the node's limit of commands, and its switch of formats.
@@ -132,7 +133,7 @@ final class LayerTable {
         row("store", "base model storage");
         row("json", "base base.jvm");
         row("typed", API, "base base.jvm json model store transaction");
-        row("consumer", API, "base base.jvm model node.callback facade");
+        row("consumer", API, "base base.jvm model node.callback facade tables.state");
         row("tables.state", API, "base model store");
         row("tables.batch", API, "base tables.state");
         row("tables.codec", "base");

@@ -111,7 +111,7 @@ class TableOperationsTest {
     }
 
     @Test
-    void requestsMayUseHalfOfTheQuotaAndExpire() {
+    void requestsMayUseHalfOfTheQuotaAndGiveWayAfterTheirRetention() {
         Supplier<TableMachine> machines =
                 () -> new TableMachine().bytesMax(30_000).requestRetention(Duration.ofSeconds(2));
         try (var cluster = TestCluster.of(1, machines)) {
@@ -121,7 +121,10 @@ class TableOperationsTest {
             assertTrue(full.getMessage().contains("shorten requestRetention"), full.getMessage());
 
             tables.updateOnce("a", "", Codec.LONG, rows -> 1L);
-            cluster.await("the id has expired", () -> tables.updateOnce("a", "", Codec.LONG, rows -> 2L) == 2);
+            cluster.await("the id has given way", () -> {
+                tables.update(rows -> rows.put(BLOBS, 0, new byte[12_000]));
+                return tables.updateOnce("a", "", Codec.LONG, rows -> 2L) == 2;
+            });
         }
     }
 

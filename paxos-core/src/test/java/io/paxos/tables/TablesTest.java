@@ -381,6 +381,41 @@ class TablesTest {
     }
 
     @Test
+    void aWatchSurvivesAnError() {
+        var seen = new AtomicLong();
+        try (Watch watch = on(2).watch(numbers, rows -> {
+            seen.set(rows.get(numbers, "a").orElseThrow(AssertionError::new));
+        })) {
+            cluster.await(
+                    "the health names the error",
+                    () -> cluster.node(2)
+                            .health()
+                            .toString()
+                            .contains(name + " has thrown a java.lang.AssertionError"));
+
+            on(1).update(rows -> increment(rows, "a"));
+
+            cluster.await("the watch has continued", () -> seen.get() == 1 && watch.isConnected());
+        }
+    }
+
+    @Test
+    void anExceptionOfAFunctionShowsItsCallerOnce() {
+        var thrown = new ArithmeticException();
+        for (int i = 0; i < 2; i++) {
+            assertThrows(
+                    ArithmeticException.class,
+                    () -> on(1).update(rows -> {
+                        throw thrown;
+                    }));
+        }
+
+        assertEquals(1, thrown.getSuppressed().length);
+        assertTrue(Stream.of(thrown.getSuppressed()[0].getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("anExceptionOfAFunctionShowsItsCallerOnce")));
+    }
+
+    @Test
     void aStoredResultOfAnotherTypeIsReportedAsCommitted() {
         on(1).updateOnce(name, "", Long.class, rows -> 5L);
 

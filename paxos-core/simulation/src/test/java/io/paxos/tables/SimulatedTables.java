@@ -198,7 +198,9 @@ final class SimulatedTables {
                 return call.script.run(TableScript.storeOf(rows), () -> detachSometimes(attempt));
             };
             if (call.request != null) {
-                function = new StoredRequest<>(call.request, "", Codec.STRING).around(function, attempt);
+                // Nodes see the switch of formats at different times.
+                boolean isCompact = (call.id + call.runMillis.size()) % 2 == 0;
+                function = new StoredRequest<>(call.request, "", Codec.STRING).around(function, attempt, isCompact);
             }
             return function.apply(new Rows(declarations, attempt, table -> {}));
         }

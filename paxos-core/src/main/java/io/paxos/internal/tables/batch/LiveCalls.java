@@ -14,6 +14,8 @@ final class LiveCalls {
     /** A sent call waits this much longer than its deadline, because a verdict is more useful than a timeout. */
     private static final long VERDICT_GRACE_MILLIS = 100;
 
+    final WaitingLines lines = new WaitingLines();
+
     private final Set<UpdateCall> live = new LinkedHashSet<>();
     private final PriorityQueue<UpdateCall> runnable = new PriorityQueue<>(Comparator.comparingLong(c -> c.number));
 
@@ -50,6 +52,15 @@ final class LiveCalls {
     void repeat(UpdateCall call) {
         call.stage = UpdateCall.Stage.QUEUED;
         runnable.add(call);
+    }
+
+    /** Takes a call out of its line. Returns whether that has made the next one runnable. */
+    boolean leaveLine(UpdateCall call) {
+        UpdateCall next = lines.leave(call);
+        if (next != null) {
+            repeat(next);
+        }
+        return next != null;
     }
 
     boolean hasQueued() {
@@ -127,6 +138,7 @@ final class LiveCalls {
             call.end = end;
             call.attempt = null;
             live.remove(call);
+            leaveLine(call);
             ended.add(call);
         }
     }

@@ -55,7 +55,17 @@ public final class PendingBatch {
     }
 
     boolean claimsWriteOf(UpdateRecord update) {
-        return !claims.isEmpty() && update.writes().stream().anyMatch(write -> claims.contains(write.key()));
+        return !claims.isEmpty() && claimedWriteOf(update) != null;
+    }
+
+    /** Returns the first key that the update writes and a waiter needs, or null. */
+    byte @Nullable [] claimedWriteOf(UpdateRecord update) {
+        for (UpdateRecord.Write write : update.writes()) {
+            if (claims.contains(write.key())) {
+                return write.key();
+            }
+        }
+        return null;
     }
 
     /** Encodes the command. Any thread may call this after the batcher has returned the batch. */

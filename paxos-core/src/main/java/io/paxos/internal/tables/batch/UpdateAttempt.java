@@ -57,6 +57,10 @@ public final class UpdateAttempt implements RowSource {
 
     byte @Nullable [] blockedKey;
 
+    /** Set if the record lacks these writes. Its commit then only confirms the reads. */
+    @Nullable
+    List<Write> withheldWrites;
+
     private @Nullable CallEnd result;
     private @Nullable UpdateRecord record;
 
@@ -107,6 +111,13 @@ public final class UpdateAttempt implements RowSource {
 
     UpdateRecord record() {
         return checkPresent(record, "the function has not returned");
+    }
+
+    /** Takes the writes and the events out of the record. */
+    void withholdEffects() {
+        UpdateRecord whole = record();
+        withheldWrites = whole.writes();
+        record = new UpdateRecord(whole.wantsTurn(), whole.reads(), whole.scans(), List.of(), List.of());
     }
 
     /** Continues with the capture alone. That is inconsistent with anything that it has seen of its batch. */

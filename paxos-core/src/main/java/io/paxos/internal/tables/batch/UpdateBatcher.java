@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  *   }
  * </pre>
  *
- * <p>Several batches may be in flight. Only an update that reads a write of an undecided batch waits. The caller also
- * calls {@link #tick} regularly, and completes the calls from {@link #drainEnded} after each step.
+ * <p>Several batches may be in flight. Only an update that needs a write of an undecided batch waits, in one of the
+ * {@link WaitingLines}. The caller also calls {@link #tick} regularly, and completes the calls from {@link #drainEnded}
+ * after each step.
  */
 public final class UpdateBatcher {
     /** Maximum number of calls in progress. */
@@ -52,6 +53,7 @@ public final class UpdateBatcher {
     private final int commandBytesMax;
     private final LiveCalls calls = new LiveCalls();
     private final Reservations reservations = new Reservations();
+    private final KeyGuesses guesses = new KeyGuesses();
     private final List<PendingBatch> inFlight = new ArrayList<>();
 
     /** Changes only between two attempts, so that the running one can read it without a lock. */
@@ -132,13 +134,59 @@ public final class UpdateBatcher {
         PendingBatch batch = checkPresent(open, "no batch is open");
         boolean isFull = batch.bytes >= BATCH_BYTES || batch.calls.size() == TableLimits.BATCH_UPDATES_MAX;
         boolean isLate = !batch.calls.isEmpty() && nowMillis - openedMillis >= BATCH_MILLIS;
-        UpdateCall call = runsLeft-- <= 0 || isFull || isLate ? null : calls.poll(nowMillis);
+        StateCapture state = Objects.requireNonNull(capture);
+        UpdateCall call;
+        do {
+            call = runsLeft-- <= 0 || isFull || isLate ? null : calls.poll(nowMillis);
+        } while (call != null && (endsAsFull(call, state) || waitsWithoutRun(call, batch)));
         if (call == null) {
             return null;
         }
         call.stage = UpdateCall.Stage.RUNNING;
-        call.attempt = new UpdateAttempt(call, Objects.requireNonNull(capture), batch, pending, updateBytesMax());
+        call.attempt = new UpdateAttempt(call, state, batch, pending, updateBytesMax());
         return call.attempt;
+    }
+
+    /** The log has confirmed the reads of a call with unfit writes, so this capture was current during the call. */
+    private boolean endsAsFull(UpdateCall call, StateCapture state) {
+        List<UpdateRecord.Write> writes = call.unfitWrites;
+        if (writes == null) {
+            return false;
+        }
+        call.unfitWrites = null;
+        CallEnd.Full refusal = refusalOf(writes, state);
+        call.sendsAllWrites = refusal == null;
+        if (refusal != null) {
+            calls.end(call, refusal);
+        }
+        return refusal != null;
+    }
+
+    private static CallEnd.@Nullable Full refusalOf(List<UpdateRecord.Write> writes, StateCapture state) {
+        UpdateVerdict.Kind verdict = state.verdictOnSpace(writes);
+        return verdict == UpdateVerdict.Kind.COMMITTED
+                ? null
+                : new CallEnd.Full(verdict == UpdateVerdict.Kind.REQUESTS_FULL);
+    }
+
+    /** Lets a call wait if a run would only find its key busy. */
+    private boolean waitsWithoutRun(UpdateCall call, PendingBatch batch) {
+        byte[] key = call.awaitedKey != null ? call.awaitedKey : guesses.keyOf(call);
+        if (key == null) {
+            return false;
+        }
+        PendingWrite write = pending.get(key);
+        PendingBatch blocker = write != null && write.batch() != batch ? write.batch() : null;
+        if (blocker == null && !calls.lines.hasHeadBefore(call, key)) {
+            return false;
+        }
+        call.waitsByGuess |= call.awaitedKey == null;
+        call.contendedKey = key;
+        if (blocker != null) {
+            blocker.claims.add(KeySpan.of(key));
+        }
+        await(blocker, call, key);
+        return true;
     }
 
     private int updateBytesMax() {
@@ -152,7 +200,16 @@ public final class UpdateBatcher {
             attempt.call.isRehearsing = false;
             calls.repeat(attempt.call);
             runsLeft++;
-        } else if (tryAdd(attempt, batch)) {
+            return;
+        }
+        if (!attempt.isClosed()
+                && !attempt.call.sendsAllWrites
+                && attempt.blocker == null
+                && refusalOf(attempt.record().writes(), Objects.requireNonNull(capture)) != null) {
+            // Later updates would read these writes, and lose when the log refuses them.
+            attempt.withholdEffects();
+        }
+        if (tryAdd(attempt, batch)) {
             for (UpdateRecord.Write write : attempt.record().writes()) {
                 pending.put(write.key(), new PendingWrite(write.value(), batch, batch.calls.size() - 1));
             }
@@ -167,16 +224,21 @@ public final class UpdateBatcher {
         }
         UpdateRecord update = attempt.record();
         PendingBatch blocker = attempt.blocker != null ? attempt.blocker : claimantOf(attempt);
+        byte[] busyKey =
+                blocker == null || attempt.blocker != null ? attempt.blockedKey : blocker.claimedWriteOf(update);
+        learnFrom(call, update, busyKey);
         if (blocker != null) {
             call.contendedKey = attempt.blockedKey != null ? attempt.blockedKey : call.contendedKey;
             call.previousRun = attempt.isDetached() ? update.withoutValues() : call.previousRun;
-            await(blocker, call, update);
+            update.addKeysTo(blocker.claims);
+            await(blocker, call, Objects.requireNonNull(busyKey));
             return false;
         }
         long bytes = UpdateBatchCodec.sizeOf(update);
         if (batch.bytes + bytes <= commandBytesMax && batch.rows + update.rows() <= TableLimits.BATCH_ROWS_MAX) {
             call.stage = UpdateCall.Stage.SENT;
             batch.add(call, update, bytes);
+            runsLeft += calls.leaveLine(call) ? 1 : 0;
             return true;
         }
         if (batch.calls.isEmpty()) {
@@ -187,6 +249,17 @@ public final class UpdateBatcher {
             runsLeft = 0;
         }
         return false;
+    }
+
+    private void learnFrom(UpdateCall call, UpdateRecord update, byte @Nullable [] busyKey) {
+        if (guesses.onRun(call, update, busyKey)) {
+            for (UpdateCall delayed : calls.lines.removeGuessed(call.origin())) {
+                delayed.waitsByGuess = false;
+                delayed.awaitedKey = null;
+                calls.defer(delayed);
+            }
+        }
+        call.waitsByGuess = false;
     }
 
     /** Returns the batch that claims a key which this attempt writes, or null. A slow run is too costly to drop. */
@@ -204,15 +277,19 @@ public final class UpdateBatcher {
         return reservations.claimantOf(attempt.call, attempt.record());
     }
 
-    private void await(PendingBatch blocker, UpdateCall call, UpdateRecord update) {
-        update.addKeysTo(blocker.claims);
-        if (blocker.isDecided) {
-            calls.defer(call);
-            return;
-        }
+    /** @param blocker null only if an older call heads the line of the key */
+    private void await(@Nullable PendingBatch blocker, UpdateCall call, byte[] key) {
         call.stage = UpdateCall.Stage.WAITING;
         call.attempt = null;
-        blocker.waiters.add(call);
+        call.awaitedKey = key;
+        if (calls.lines.join(call, key)) {
+            PendingBatch awaited = Objects.requireNonNull(blocker);
+            if (awaited.isDecided) {
+                calls.defer(call);
+            } else {
+                awaited.waiters.add(call);
+            }
+        }
     }
 
     /** Ends the open batch. Returns it for submission, or null if it is empty. */
@@ -238,6 +315,7 @@ public final class UpdateBatcher {
      */
     public @Nullable PendingBatch detach(UpdateAttempt attempt, long nowMillis) {
         attempt.detach();
+        calls.leaveLine(attempt.call);
         reservations.add(attempt, nowMillis);
         return close();
     }
@@ -292,7 +370,7 @@ public final class UpdateBatcher {
             UpdateVerdict verdict = verdicts.get(i);
             call.refusal = null;
             switch (verdict.kind()) {
-                case COMMITTED -> calls.end(call, attempt.result());
+                case COMMITTED -> onCommitted(call, attempt);
                 case FULL -> calls.end(call, new CallEnd.Full(false));
                 case REQUESTS_FULL -> calls.end(call, new CallEnd.Full(true));
                 case LOST -> {
@@ -302,6 +380,15 @@ public final class UpdateBatcher {
                     calls.defer(call);
                 }
             }
+        }
+    }
+
+    private void onCommitted(UpdateCall call, UpdateAttempt attempt) {
+        call.unfitWrites = attempt.withheldWrites;
+        if (call.unfitWrites == null) {
+            calls.end(call, attempt.result());
+        } else {
+            calls.defer(call);
         }
     }
 

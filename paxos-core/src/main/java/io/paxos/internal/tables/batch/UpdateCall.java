@@ -5,6 +5,7 @@ import static io.paxos.internal.base.Checks.checkPresent;
 
 import io.paxos.Outcome;
 import io.paxos.internal.tables.state.UpdateRecord;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   QUEUED ──▶ RUNNING ──▶ SENT ──▶ ended
  *     ▲          │           │
- *     ├── WAITING ◀┘         │      it has read a write of an undecided batch
+ *     ├── WAITING ◀┘         │      it needs a write of an undecided batch
  *     └──────────────────────┘      it has lost, or its batch was refused
  * </pre>
  *
@@ -45,6 +46,21 @@ public abstract class UpdateCall {
     @Nullable
     UpdateRecord previousRun;
 
+    /** The key for which it has last waited. It does not run while an undecided batch writes that key. */
+    byte @Nullable [] awaitedKey;
+
+    /** Whether it has not run since a {@linkplain KeyGuesses guess} made it wait. */
+    boolean waitsByGuess;
+
+    WaitingLines.@Nullable WaitingLine line;
+
+    /** The writes that its last run has not sent, because they exceeded the quota. */
+    @Nullable
+    List<UpdateRecord.Write> unfitWrites;
+
+    /** Set once such writes have fitted after all. Only the log refuses it from then on. */
+    boolean sendsAllWrites;
+
     int losses;
     byte @Nullable [] contendedKey;
 
@@ -62,6 +78,11 @@ public abstract class UpdateCall {
 
     /** Runs the application's function, which may throw anything. */
     protected abstract @Nullable Object run(UpdateAttempt rows);
+
+    /** Returns an equal value for the calls that run the same code. */
+    protected Object origin() {
+        return getClass();
+    }
 
     /** Returns the end of a call that {@link UpdateBatcher#drainEnded} has listed. */
     public final CallEnd end() {

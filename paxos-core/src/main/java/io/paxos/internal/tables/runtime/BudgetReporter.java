@@ -116,7 +116,7 @@ final class BudgetReporter {
         String quota = usage.budgets().describeQuota();
         return ofRequests
                 ? "the stored requests use " + usage.requestBytes() + " bytes, and may use half of " + quota
-                        + "; shorten requestRetention, or raise that node's heap or bytesMax"
+                        + "; raise that node's heap or bytesMax, or shorten requestRetention for later requests"
                 : "the tables use " + usage.bytes() + " bytes of " + quota
                         + "; delete rows, or raise that node's heap or bytesMax";
     }

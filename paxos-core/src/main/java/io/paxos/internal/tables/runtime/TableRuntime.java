@@ -7,6 +7,7 @@ import io.paxos.ReadLevel;
 import io.paxos.ReadResult;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.node.callback.TableWrites;
 import io.paxos.internal.tables.batch.CallEnd;
 import io.paxos.internal.tables.state.BatchSender;
 import io.paxos.internal.tables.state.StateCapture;
@@ -32,7 +33,7 @@ public final class TableRuntime {
     private final UpdateRunner updates;
     private final BudgetReporter budget;
     private final ReadCaptures reads;
-    private final WatchFailures watches = new WatchFailures();
+    private final TableWatches watches;
     private final Thread timer;
 
     private volatile boolean isTimerIdle;
@@ -47,6 +48,7 @@ public final class TableRuntime {
         this.reads = new ReadCaptures(replica, sender.budgetBytes());
         this.budget = new BudgetReporter(node, replica, sender);
         this.updates = new UpdateRunner(node, replica, budget::sender, reads, this::fail);
+        this.watches = new TableWatches(node, replica, this::fail);
         this.timer = new Thread(this::runTimer, "paxos-" + node.node() + "-tables-timer");
     }
 
@@ -64,7 +66,7 @@ public final class TableRuntime {
         return node;
     }
 
-    public WatchFailures watches() {
+    public TableWatches watches() {
         return watches;
     }
 
@@ -74,6 +76,7 @@ public final class TableRuntime {
 
     /** Queues an update. It always ends. */
     public void submit(FutureCall call) {
+        TableWrites.onUpdate();
         updates.add(call);
         if (isTimerIdle) {
             LockSupport.unpark(timer);
@@ -117,6 +120,11 @@ public final class TableRuntime {
         return RunningServers.of(node).usesNewFormats();
     }
 
+    /** Like {@link #usesNewFormats}, for a caller that may still use the old format. Never blocks. */
+    public boolean hasSwitched() {
+        return RunningServers.of(node).usesNewFormats();
+    }
+
     private synchronized CompletableFuture<Boolean> firstRead() {
         if (firstRead == null) {
             firstRead = node.read(ReadLevel.LINEARIZABLE, () -> true).handle((read, failed) -> true);
@@ -138,6 +146,7 @@ public final class TableRuntime {
             long now = UpdateRunner.nowMillis();
             if (now >= nextCheckMillis) {
                 nextCheckMillis = now + (budget.announceIfDue(now) ? IDLE_TICK_MILLIS : 5 * TICK_MILLIS);
+                watches.connect();
                 String reason = budget.reasonToStop();
                 if (reason != null) {
                     RunningServers.of(node).stopForOperator(reason);

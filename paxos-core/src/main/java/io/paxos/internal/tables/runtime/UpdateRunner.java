@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the {@link UpdateBatcher} its thread, and connects it to the node. Thread-safe.
  *
- * <p>One thread runs the batches and completes the futures. The updates that callbacks start therefore share the next
- * batch. If a function is slow, {@link #tick} ends its batch without it, and another thread takes over.
+ * <p>One thread runs the batches, and the quick ones of the {@link UpdateCallbacks}. If a function is slow,
+ * {@link #tick} ends its batch without it, and another thread takes over.
  */
 final class UpdateRunner {
     /** A function that has run this long no longer delays other updates. */
@@ -38,6 +38,9 @@ final class UpdateRunner {
 
     /** Maximum number of threads that are left to slow functions. */
     static final int SLOW_THREADS_MAX = 16;
+
+    /** All calls in progress can end at once, and the next batch waits in the same queue. */
+    private static final int CALLBACKS_MAX = UpdateBatcher.CALLS_MAX + 1;
 
     private static final long HUNG_MILLIS = 10_000;
 
@@ -48,6 +51,7 @@ final class UpdateRunner {
     private final TableReplica replica;
     private final Supplier<BatchSender> sender;
     private final CallbackDispatcher threads;
+    private final UpdateCallbacks callbacks;
     private final Consumer<Throwable> onError;
 
     // Guarded by this object's monitor.
@@ -73,6 +77,7 @@ final class UpdateRunner {
         this.sender = sender;
         this.onError = onError;
         this.threads = new CallbackDispatcher("paxos-" + node.node() + "-tables", null, onError);
+        this.callbacks = new UpdateCallbacks("paxos-" + node.node() + "-tables-slow", onError);
         this.batcher = new UpdateBatcher(RunningServers.of(node).configuration().commandBytesMax());
     }
 
@@ -80,12 +85,14 @@ final class UpdateRunner {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
+    /** A refused call completes on this thread. Its future has no callback yet, and must not count as waiting. */
     void add(FutureCall call) {
-        if (threads.isSaturated() || threads.backlog() >= UpdateBatcher.CALLS_MAX) {
+        CallbackDispatcher slow = callbacks.slowThreads;
+        if (threads.isSaturated() || slow.isSaturated() || threads.backlog() + slow.backlog() > CALLBACKS_MAX) {
             String detail = "too many callbacks of updates are blocked or waiting";
-            change(() -> batcher.refuse(call, new CallEnd.Refused(Outcome.Reason.OVERLOADED, detail)));
+            change(() -> batcher.refuse(call, new CallEnd.Refused(Outcome.Reason.OVERLOADED, detail)), call);
         } else {
-            change(() -> batcher.add(call));
+            change(() -> batcher.add(call), call);
         }
     }
 
@@ -96,10 +103,15 @@ final class UpdateRunner {
     void stop(CallEnd.Refused reason) {
         change(() -> batcher.stop(reason));
         threads.close();
+        callbacks.slowThreads.close();
+    }
+
+    private void change(Runnable step) {
+        change(step, null);
     }
 
     /** Makes a change under the lock. Then completes the calls that have ended, and schedules a batch if one is due. */
-    private void change(Runnable step) {
+    private void change(Runnable step, @Nullable FutureCall arriving) {
         List<UpdateCall> ended;
         boolean schedules;
         synchronized (this) {
@@ -111,10 +123,10 @@ final class UpdateRunner {
         List<Runnable> tasks = new ArrayList<>();
         for (UpdateCall each : ended) {
             FutureCall call = (FutureCall) each;
-            if (call.isAwaited) {
+            if (call.isAwaited || call.equals(arriving)) {
                 call.complete();
             } else {
-                tasks.add(call::complete);
+                tasks.add(() -> callbacks.complete(call));
             }
         }
         if (schedules) {

@@ -100,29 +100,9 @@ final class BatchValidator {
         return verdicts.get(index).isCommitted();
     }
 
-    /** An update that frees as much as it adds passes even beyond the quota. */
     private UpdateVerdict checkQuota(List<Write> writes) {
-        long growth = 0;
-        long requestGrowth = 0;
-        for (Write write : writes) {
-            byte[] value = write.value();
-            long size = value == null ? 0 : RowStore.sizeOf(write.key(), value.length);
-            if (RowKeys.isRequest(write.key())) {
-                size += RowStore.sizeOf(RowKeys.expiryOf(0, write.key()), 0);
-                requestGrowth += size;
-            }
-            growth += size;
-        }
-        if (requestGrowth > 0 && rows.requestBytes() + requestGrowth > quotaBytes / 2) {
-            return new UpdateVerdict(UpdateVerdict.Kind.REQUESTS_FULL, 0);
-        }
-        if (rows.bytes() + growth <= quotaBytes) {
-            return UpdateVerdict.COMMITTED;
-        }
-        for (Write write : writes) {
-            growth -= rows.sizeAt(write.key());
-        }
-        boolean fits = growth <= 0 || rows.bytes() + growth <= quotaBytes;
-        return fits ? UpdateVerdict.COMMITTED : new UpdateVerdict(UpdateVerdict.Kind.FULL, 0);
+        var quota = new QuotaRules(rows.bytes(), rows.requestBytes(), quotaBytes);
+        UpdateVerdict.Kind kind = quota.verdictOn(writes, rows::sizeAt);
+        return kind == UpdateVerdict.Kind.COMMITTED ? UpdateVerdict.COMMITTED : new UpdateVerdict(kind, 0);
     }
 }

@@ -15,6 +15,7 @@ import java.util.Arrays;
  *   1 · request id                     the fingerprint and the result of a request
  *   2 · table (6 bytes) · key          a row
  *   3 · time (8 bytes) · 1 · request id    the expiry of a request; only apply writes it
+ *   8 · hash of a request id           a request of {@link CompactRequests}; only after the switch of formats
  * </pre>
  *
  * A table is identified by a hash of its name, so that a long name costs no heap in each row.
@@ -24,6 +25,7 @@ public final class RowKeys {
     private static final byte REQUESTS = 1;
     private static final byte ROWS = 2;
     private static final byte EXPIRIES = 3;
+    private static final byte COMPACT_REQUESTS = 8;
 
     /** The length of the space and the table. */
     public static final int PREFIX_BYTES = 7;
@@ -52,7 +54,16 @@ public final class RowKeys {
         return concat(new byte[] {REQUESTS}, id);
     }
 
+    /** Returns the key of the request whose id has this hash. */
+    public static byte[] compactRequestOf(byte[] hash) {
+        return concat(new byte[] {COMPACT_REQUESTS}, hash);
+    }
+
     public static boolean isRequest(byte[] key) {
+        return key[0] == REQUESTS || key[0] == COMPACT_REQUESTS;
+    }
+
+    static boolean hasExpiryRow(byte[] key) {
         return key[0] == REQUESTS;
     }
 
@@ -62,7 +73,7 @@ public final class RowKeys {
 
     /** Returns whether the key counts against the limit of the stored requests. */
     static boolean belongsToRequest(byte[] key) {
-        return key[0] == REQUESTS || key[0] == EXPIRIES;
+        return isRequest(key) || key[0] == EXPIRIES;
     }
 
     /** Returns whether a command may write this key. It may delete only rows. */
@@ -72,7 +83,7 @@ public final class RowKeys {
         }
         return switch (key[0]) {
             case DECLARATIONS -> !isDeletion && key.length == PREFIX_BYTES;
-            case REQUESTS -> !isDeletion && key.length <= 1 + TableLimits.KEY_BYTES_MAX;
+            case REQUESTS, COMPACT_REQUESTS -> !isDeletion && key.length <= 1 + TableLimits.KEY_BYTES_MAX;
             case ROWS -> key.length >= PREFIX_BYTES && key.length <= PREFIX_BYTES + TableLimits.KEY_BYTES_MAX;
             default -> false;
         };
@@ -81,11 +92,11 @@ public final class RowKeys {
     /** Returns whether the tree may contain this key. */
     static boolean isStorable(byte[] key) {
         boolean isExpiry = key.length > EXPIRY_PREFIX_BYTES && key[0] == EXPIRIES;
-        return isWritable(key, false) || (isExpiry && isRequest(requestIn(key)));
+        return isWritable(key, false) || (isExpiry && hasExpiryRow(requestIn(key)));
     }
 
     /** Returns a number for the table of a row or a prefix. */
-    static long tableOf(byte[] key) {
+    public static long tableOf(byte[] key) {
         long table = 0;
         for (int i = 1; i < PREFIX_BYTES; i++) {
             table = table << Byte.SIZE | Byte.toUnsignedLong(key[i]);

@@ -55,7 +55,10 @@ final class RowStore {
 
     /** Returns the estimated heap of the row, or 0 if there is none. */
     long sizeAt(byte[] key) {
-        byte[] stored = tree.get(key);
+        return sizeOfStored(key, tree.get(key));
+    }
+
+    static long sizeOfStored(byte[] key, byte @Nullable [] stored) {
         return stored == null ? 0 : sizeOf(key, stored.length - Long.BYTES);
     }
 

@@ -2,6 +2,7 @@
 package io.paxos.internal.tables.state;
 
 import io.paxos.internal.store.CapturableMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -10,11 +11,14 @@ public final class StateCapture {
     final CapturableMap.View view;
     private final long version;
     private final TableUsage usage;
+    private final QuotaRules quota;
 
     StateCapture(CapturableMap.View view, long version, TableUsage usage) {
         this.view = view;
         this.version = version;
         this.usage = usage;
+        this.quota = new QuotaRules(
+                usage.bytes(), usage.requestBytes(), usage.budgets().quotaBytes());
     }
 
     public long version() {
@@ -29,6 +33,16 @@ public final class StateCapture {
     public byte @Nullable [] get(byte[] key) {
         byte[] stored = view.get(key);
         return stored == null ? null : RowStore.valueOf(stored);
+    }
+
+    /**
+     * Returns whether the quota refuses these writes in this state. While expired requests may still give way to them,
+     * only the log can decide, and they count as committed.
+     */
+    public UpdateVerdict.Kind verdictOnSpace(List<UpdateRecord.Write> writes) {
+        return quota.requestBytes() > 0 && !quota.isTight(0)
+                ? UpdateVerdict.Kind.COMMITTED
+                : quota.verdictOn(writes, key -> RowStore.sizeOfStored(key, view.get(key)));
     }
 
     /** Returns the first row that a scan of the span meets, or null. */

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The state machine of tables, without their client. Thread-safe: any thread may capture the state between two
@@ -83,13 +84,31 @@ public final class TableReplica implements StateMachine {
         state = next;
     }
 
-    /** Answers the prefix of a table with a number that changes with the table. */
+    /** Returns the query whose answer changes with each table. */
+    public static byte[] anyChangeQuery() {
+        return new byte[RowKeys.PREFIX_BYTES];
+    }
+
+    /** Answers with the {@link #changeVersion}. */
     @Override
-    public synchronized byte[] query(byte[] query) {
+    public byte[] query(byte[] query) {
         checkArgument(query.length == RowKeys.PREFIX_BYTES, "tables answer no queries; use Tables.read on a member");
-        return ByteBuffer.allocate(Long.BYTES)
-                .putLong(state.changeVersionOf(query))
-                .array();
+        return ByteBuffer.allocate(Long.BYTES).putLong(changeVersion()).array();
+    }
+
+    /** Returns a number that rises with each write to a table, and with each restore. */
+    public synchronized long changeVersion() {
+        return state.changeVersion;
+    }
+
+    /** Like {@link #changeVersion}, for one {@linkplain RowKeys#tableOf table}. */
+    public synchronized long changeVersionOf(long table) {
+        return state.changeVersionOf(table);
+    }
+
+    /** Returns those of the {@linkplain RowKeys#tableOf tables} that may have changed since a change version. */
+    public synchronized List<Long> changedAmong(Set<Long> tables, long sinceVersion) {
+        return state.changedAmong(tables, sinceVersion);
     }
 
     /** Captures the current state in constant time. */

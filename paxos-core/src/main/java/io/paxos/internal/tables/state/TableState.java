@@ -15,6 +15,8 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** One state of all tables, and the rules by which a command changes it. Not thread-safe. */
@@ -43,6 +45,9 @@ final class TableState {
     private final TreeMap<Long, Long> changeVersionByTable = new TreeMap<>();
     private long restoredVersion;
 
+    /** The version of the last write to a table, or of the restore. */
+    long changeVersion;
+
     /** Returns the verdicts. */
     List<UpdateVerdict> apply(UpdateBatch batch, Entry entry) {
         if (batch.version() > version) {
@@ -51,6 +56,7 @@ final class TableState {
         long nowMillis = entry.agreedTimeMillis();
         budgets = budgets.after(batch);
         expireRequests(nowMillis, EXPIRIES_MAX + batch.updates().size());
+        CompactRequests.makeSpace(this, batch, nowMillis);
         turns.expire(nowMillis);
         var validator = new BatchValidator(batch, this);
         for (UpdateRecord update : batch.updates()) {
@@ -69,11 +75,15 @@ final class TableState {
         for (UpdateRecord.Write write : update.writes()) {
             byte[] key = write.key();
             byte[] value = write.value();
+            if (value != null && RowKeys.isRequest(key) && !RowKeys.hasExpiryRow(key)) {
+                value = CompactRequests.withExpiry(value, expiryMillis);
+            }
             replacedBytes += value == null ? rows.remove(key) : rows.put(key, value, version);
-            if (RowKeys.isRequest(key)) {
+            if (RowKeys.hasExpiryRow(key)) {
                 rows.put(RowKeys.expiryOf(expiryMillis, key), new byte[0], version);
             } else if (RowKeys.isRow(key)) {
                 changeVersionByTable.put(RowKeys.tableOf(key), version);
+                changeVersion = version;
             }
         }
     }
@@ -94,9 +104,29 @@ final class TableState {
         }
     }
 
-    /** Returns a number that rises with each write to the table, and with each restore. */
-    long changeVersionOf(byte[] prefix) {
-        return changeVersionByTable.getOrDefault(RowKeys.tableOf(prefix), restoredVersion);
+    void removeRequest(byte[] key) {
+        expiredVersion = Math.max(
+                expiredVersion,
+                RowStore.versionOf(Objects.requireNonNull(rows.tree().get(key))));
+        replacedBytes += rows.remove(key);
+    }
+
+    QuotaRules quota() {
+        return new QuotaRules(rows.bytes(), rows.requestBytes(), budgets.quotaBytes());
+    }
+
+    /** Returns those of the tables that were written or restored after a version. */
+    List<Long> changedAmong(Set<Long> tables, long sinceVersion) {
+        boolean isUnknown = sinceVersion < restoredVersion;
+        return (isUnknown || tables.size() < changeVersionByTable.size() ? tables : changeVersionByTable.keySet())
+                .stream()
+                        .filter(table -> changeVersionOf(table) > sinceVersion)
+                        .filter(tables::contains)
+                        .toList();
+    }
+
+    long changeVersionOf(long table) {
+        return changeVersionByTable.getOrDefault(table, restoredVersion);
     }
 
     long digest() {
@@ -145,6 +175,7 @@ final class TableState {
         TableState state = new TableState();
         state.version = in.readLong();
         state.restoredVersion = state.version;
+        state.changeVersion = state.version;
         state.expiredVersion = in.readLong();
         state.budgets = new MemberBudgets(Collections.unmodifiableSortedMap(SnapshotFields.readByNode(in)));
         state.turns.readFrom(in);

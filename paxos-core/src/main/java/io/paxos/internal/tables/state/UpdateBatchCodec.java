@@ -23,6 +23,11 @@ public final class UpdateBatchCodec {
 
     private UpdateBatchCodec() {}
 
+    /** Returns whether a command begins like a batch. */
+    public static boolean isBatch(byte[] command) {
+        return command.length >= HEADER_BYTES && ByteBuffer.wrap(command).getShort() == MAGIC;
+    }
+
     /** Returns the number of bytes that the update adds to a batch. */
     public static long sizeOf(UpdateRecord update) {
         long size = 1 + 3 * Short.BYTES + Integer.BYTES;

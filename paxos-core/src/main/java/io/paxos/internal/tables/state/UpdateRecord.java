@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.state;
 
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,13 @@ public record UpdateRecord(
         List<Write> keys =
                 writes.stream().map(write -> new Write(write.key(), null)).toList();
         return new UpdateRecord(wantsTurn, reads, scans, keys, List.of());
+    }
+
+    /** Returns whether the update reads or writes the key. */
+    public boolean uses(byte[] key) {
+        return reads.stream().anyMatch(read -> Arrays.equals(read.key(), key))
+                || writes.stream().anyMatch(write -> Arrays.equals(write.key(), key))
+                || scans.stream().anyMatch(scan -> scan.span().contains(key));
     }
 
     /** Adds all keys that the update reads or writes. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.CommandToken;
@@ -22,14 +23,19 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drives the batcher by hand, with a real replica. */
 class UpdateBatcherTest {
@@ -120,6 +126,123 @@ class UpdateBatcherTest {
         decide(first);
 
         assertEquals(List.of(waiting, behind), run().calls);
+    }
+
+    /** Keeps one batch in flight while the next one opens, and replaces each call that ends. Returns all calls. */
+    private List<Increment> runClosedLoop(int callers, int total, IntFunction<Increment> newCall) {
+        List<Increment> all = new ArrayList<>();
+        ArrayDeque<PendingBatch> sent = new ArrayDeque<>();
+        for (int ended = 0; ended < total; ended += batcher.drainEnded().size()) {
+            while (all.size() < Math.min(total, ended + callers)) {
+                all.add(newCall.apply(all.size()));
+                batcher.add(all.getLast());
+            }
+            while (batcher.hasWork()) {
+                Optional.ofNullable(run()).ifPresent(sent::add);
+            }
+            decide(sent.remove());
+        }
+        assertTrue(batcher.isIdle());
+        return all;
+    }
+
+    private static Increment padded(int padding, int... rows) {
+        var call = new Increment(rows);
+        call.padding = padding;
+        return call;
+    }
+
+    private static int runsOf(List<Increment> calls) {
+        return calls.stream().mapToInt(call -> call.runs).sum();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {20, 200, 2_000})
+    void theCallersOfOneRowCostAboutOneRunEach(int callers) {
+        batcher = new UpdateBatcher(1 << 20);
+
+        List<Increment> calls = runClosedLoop(callers, 2_000, number -> padded(40_000, 1));
+
+        assertTrue(runsOf(calls) <= 2_020, runsOf(calls) + " runs");
+        assertEquals((byte) 2_000, replica.capture().get(keyOf(1))[0]);
+    }
+
+    @Test
+    void theCallersOfOverlappingRowsCostAFewRunsEach() {
+        batcher = new UpdateBatcher(1 << 20);
+        var random = new SplittableRandom(1);
+
+        List<Increment> calls =
+                runClosedLoop(500, 2_000, number -> padded(20_000, random.nextInt(5), 5 + random.nextInt(5)));
+
+        assertTrue(runsOf(calls) <= 4 * 2_000, runsOf(calls) + " runs");
+    }
+
+    @Test
+    void aWrongGuessDelaysACallOnlyUntilItsPredecessorsHaveRun() {
+        PendingBatch first = run(new Increment(1));
+        assertNull(run(Stream.generate(() -> new Increment(1)).limit(10).toArray(Increment[]::new)));
+        var guessed = new Increment(2);
+        assertNull(run(guessed));
+        assertEquals(0, guessed.runs);
+
+        decide(first);
+
+        assertSame(guessed, run().calls.getLast());
+        var later = new Increment(3);
+        assertEquals(List.of(later), run(later).calls);
+    }
+
+    @Test
+    void aLineContinuesAfterItsHeadHasEnded() {
+        PendingBatch first = run(new Increment(1));
+        var head = new Increment(1);
+        var follower = new Increment(1);
+        run(head, follower);
+
+        batcher.withdraw(head, "interrupted");
+        assertNull(run());
+        decide(first);
+
+        assertEquals(List.of(follower), run().calls);
+    }
+
+    private void fillQuota() {
+        batcher = new UpdateBatcher(1 << 20);
+        for (int row = 100; row < 105; row++) {
+            decide(run(padded(209_000, row)));
+        }
+        batcher.drainEnded();
+    }
+
+    @Test
+    void aFullQuotaRefusesDependentUpdatesAfterOneRunEach() {
+        fillQuota();
+        List<Increment> calls =
+                IntStream.range(0, 50).mapToObj(i -> padded(5_000, 1, 200 + i)).toList();
+
+        decide(run(calls.toArray(Increment[]::new)));
+
+        assertNull(run());
+        calls.forEach(call -> assertEquals(new CallEnd.Full(false), call.end()));
+        assertEquals(50, runsOf(calls));
+        assertNull(replica.capture().get(keyOf(1)));
+    }
+
+    @Test
+    void spaceThatAnotherNodeHasFreedPreventsARefusal() {
+        fillQuota();
+        var call = padded(5_000, 1);
+        PendingBatch withheld = run(call);
+        var deletion = new UpdateRecord(
+                false, List.of(), List.of(), List.of(new UpdateRecord.Write(keyOf(100), null)), List.of());
+        byte[] command = UpdateBatchCodec.encode(new UpdateBatch(SENDER, 0, List.of(), List.of(deletion)));
+        replica.apply(new Entry(new Position(1, 0), 0, SessionId.NONE, command));
+
+        decide(withheld);
+        decide(run());
+
+        assertEquals(new CallEnd.Returned(1), call.end());
     }
 
     @Test

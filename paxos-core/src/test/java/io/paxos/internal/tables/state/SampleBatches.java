@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.state;
 
+import io.paxos.internal.base.Sha256;
 import io.paxos.internal.tables.state.UpdateRecord.RangeRead;
 import io.paxos.internal.tables.state.UpdateRecord.Read;
 import io.paxos.internal.tables.state.UpdateRecord.Write;
@@ -12,6 +13,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 
 /** Builds batches by hand, and applies them. */
@@ -38,6 +41,22 @@ final class SampleBatches {
 
     static UpdateRecord put(byte[] key) {
         return new UpdateRecord(false, List.of(), List.of(), List.of(new Write(key, new byte[] {2})), List.of());
+    }
+
+    static byte[] requestKey(int number) {
+        return RowKeys.compactRequestOf(
+                Arrays.copyOf(Sha256.of(Integer.toString(number).getBytes(StandardCharsets.UTF_8)), 16));
+    }
+
+    /** Stores a compact request that has the size of one with the result {@code true}. */
+    static UpdateRecord request(int number) {
+        byte[] key = requestKey(number);
+        return new UpdateRecord(
+                false,
+                List.of(new Read(key, Read.ABSENT)),
+                List.of(),
+                List.of(new Write(key, new byte[21])),
+                List.of());
     }
 
     /** Uses each part of the format. On an empty state, its last update loses, and queues a turn. */

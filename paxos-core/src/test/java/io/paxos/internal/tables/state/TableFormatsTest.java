@@ -41,6 +41,18 @@ final class TableFormatsTest {
     }
 
     @Test
+    void theSampleWithACompactRequestIsWrittenAndRead() throws IOException {
+        var replica = new TableReplica(HEAP_BYTES);
+
+        SampleBatches.apply(replica, SampleBatches.batch(1, 0, SampleBatches.request(7)), 50);
+
+        byte[] snapshot = GoldenFile.read("tables", "snapshot-compact-request.hex");
+        assertEquals(GoldenFile.print(snapshot), GoldenFile.print(SampleBatches.snapshotOf(replica)));
+        assertEquals(
+                replica.digest(), SampleBatches.restored(snapshot, HEAP_BYTES).digest());
+    }
+
+    @Test
     void aStateThatCannotFitIntoTheHeapIsRefusedBeforeItIsRead() throws IOException {
         byte[] snapshot = GoldenFile.read("tables", "snapshot-1.hex");
 
@@ -65,7 +77,7 @@ final class TableFormatsTest {
     }
 
     static Stream<byte[]> snapshots() throws IOException {
-        return variantsOf("snapshot-1.hex");
+        return Stream.concat(variantsOf("snapshot-1.hex"), variantsOf("snapshot-compact-request.hex"));
     }
 
     @MethodSource("commands")

@@ -31,7 +31,8 @@ final class MissingLogAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefinit
 
     private static @Nullable String remedyFor(Class<?> type) {
         if (type == Tables.class) {
-            return "Declare a TableMachine bean, and set paxos.auto-start=true";
+            return "Only a member has tables, so paxos.remote.addresses gives none. To be a member, declare a"
+                    + " TableMachine bean, and set paxos.auto-start=true";
         }
         if (type == PaxosClient.class) {
             return "Set paxos.remote.addresses";
