@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.tables;
 
+import static io.paxos.internal.base.Checks.checkArgument;
 import static io.paxos.internal.base.Checks.checkPresent;
 import static io.paxos.internal.base.Checks.checkState;
 
@@ -11,6 +12,8 @@ import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.state.KeySpan;
 import io.paxos.internal.tables.state.StoredRow;
 import io.paxos.typed.Codec;
+import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each read decodes a new value, so changing that value changes no row. Null is neither a key nor a value.
  *
- * <p>An update may read and write 10,000 rows. Its keys, values and events must fit into one command, which is 1 MiB by
- * default. Beyond a limit, a method throws a {@link CommandTooLargeException}.
+ * <p>An update may read and write 10,000 rows and entries of indexes. Its keys, values and events must fit into one
+ * command, which is 1 MiB by default.
+ * Beyond a limit, a method throws a {@link CommandTooLargeException}.
  */
 public final class Rows {
     private final TableDeclarations declarations;
@@ -36,6 +40,7 @@ public final class Rows {
     /** The rows that an update may overwrite without losing a field. */
     private final Set<byte[]> replaceable = new TreeSet<>(KeySpan.ORDER);
 
+    private final IdentityHashMap<Table<?, ?>, OpenTable<?, ?>> opened = new IdentityHashMap<>(2);
     private final Consumer<Table<?, ?>> onUse;
     private @Nullable Thread owner = Thread.currentThread();
     private long slot = -1;
@@ -54,30 +59,46 @@ public final class Rows {
      * @throws TableException if the row cannot be decoded. In an update, also if this code would lose a field of it
      */
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
-        use(table);
-        byte[] encoded = table.encodeKey(key);
-        byte[] value = source.get(encoded);
-        return value == null ? Optional.empty() : Optional.of(decode(table, new StoredRow(encoded, value)));
+        OpenTable<K, V> open = use(table);
+        return find(open, open.keyOf(key));
+    }
+
+    private <V> Optional<V> find(OpenTable<?, V> table, byte[] key) {
+        byte[] value = source.get(key);
+        return value == null ? Optional.empty() : Optional.of(decode(table, new StoredRow(key, value)));
+    }
+
+    /**
+     * Returns the row with these values in a unique index.
+     *
+     * @throws IllegalArgumentException unless the index is unique, and each of its fields gets a value other than null
+     */
+    public <V> Optional<V> get(Index<?, V> index, Object... values) {
+        checkArgument(
+                index.isUnique()
+                        && values.length == index.fields.size()
+                        && !Arrays.asList(values).contains(null),
+                "get needs a unique index, and a value for each of its fields; otherwise use scan");
+        return scan(index).prefix(values).limit(1).values().stream().findFirst();
     }
 
     /**
      * Inserts or replaces a row, and returns the given value.
      *
      * @throws TableException if the present row has a field that this code would lose. To replace it anyway, delete it
-     *     first
+     *     first. Also if another row has its values in a unique index
      * @throws IllegalArgumentException if the codec could not decode the value, or its JSON would change a field
      * @throws IllegalStateException in a read
      */
     public <K, V> V put(Table<K, V> table, K key, V value) {
         UpdateAttempt attempt = requireUpdate();
-        byte[] encodedKey = table.encodeKey(key);
+        byte[] encodedKey = use(table).keyOf(key);
         byte[] encodedValue = table.encodeValue(value);
-        onUse.accept(table);
-        declarations.create(table, attempt);
+        OpenTable<K, V> open = useForWrite(table);
         if (table.isJson() && !replaceable.contains(encodedKey)) {
-            var _ = get(table, key);
+            var _ = find(open, encodedKey);
         }
-        attempt.put(encodedKey, encodedValue);
+        open.writer(attempt).write(encodedKey, open.toStored(encodedValue));
         return value;
     }
 
@@ -88,19 +109,29 @@ public final class Rows {
      */
     public <K> boolean delete(Table<K, ?> table, K key) {
         UpdateAttempt attempt = requireUpdate();
-        use(table);
-        byte[] encoded = table.encodeKey(key);
+        OpenTable<K, ?> open = use(table);
+        byte[] encoded = open.keyOf(key);
         boolean exists = attempt.get(encoded) != null;
         if (exists) {
-            attempt.put(encoded, null);
+            open.writer(attempt).write(encoded, null);
         }
         return exists;
     }
 
     /** Returns a scan of the whole table in the order of its keys. Its methods narrow it. */
     public <K, V> Scan<K, V> scan(Table<K, V> table) {
-        use(table);
-        return new Scan<>(this, table, KeySpan.startingWith(table.prefix), false, Long.MAX_VALUE);
+        var _ = use(table);
+        return new Scan<>(this, ScanRange.whole(table, null));
+    }
+
+    /**
+     * Returns a scan of all rows in the order of an index. It never returns a part of them. While the index is being
+     * built, its first use ends the function. A blocking call then waits within its timeout, and runs the function
+     * again. Any other call fails with {@link TableException.Reason#NOT_READY}.
+     */
+    public <K, V> Scan<K, V> scan(Index<K, V> index) {
+        var _ = use(index.table);
+        return new Scan<>(this, ScanRange.whole(index.table, index));
     }
 
     /**
@@ -130,26 +161,40 @@ public final class Rows {
         return this;
     }
 
-    private void use(Table<?, ?> table) {
+    @SuppressWarnings("unchecked") // Each value was created for its key.
+    <K, V> OpenTable<K, V> use(Table<K, V> table) {
         requireOpen();
-        onUse.accept(table);
-        var _ = declarations.exists(table, source);
+        var open = (OpenTable<K, V>) opened.get(table);
+        if (open == null || !open.fit.hasIndexes(table.indexes.size())) {
+            onUse.accept(table);
+            open = declarations.open(table, source);
+            opened.put(table, open);
+        }
+        return open;
     }
 
-    <V> V decode(Table<?, V> table, StoredRow row) {
-        V value = table.decodeValue(row, update != null);
-        if (update != null && table.isJson()) {
+    /** Like {@link #use}, but first creates the table, and adds this build's declarations to its catalog. */
+    <K, V> OpenTable<K, V> useForWrite(Table<K, V> table) {
+        if (use(table).record(requireUpdate())) {
+            opened.clear(); // Another declaration can stand for the same table.
+        }
+        return use(table);
+    }
+
+    <V> V decode(OpenTable<?, V> open, StoredRow row) {
+        V value = open.decode(row, update != null);
+        if (update != null && open.table.isJson()) {
             replaceable.add(row.key());
         }
         return value;
     }
 
-    RowSource.Cursor open(KeySpan span, boolean isDescending) {
+    RowSource source() {
         requireOpen();
-        return source.scan(span, isDescending);
+        return source;
     }
 
-    private UpdateAttempt requireUpdate() {
+    UpdateAttempt requireUpdate() {
         requireOpen();
         return checkPresent(update, "a read cannot change rows; use Tables.update");
     }

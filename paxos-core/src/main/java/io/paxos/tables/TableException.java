@@ -3,6 +3,7 @@ package io.paxos.tables;
 
 import io.paxos.PaxosException;
 import io.paxos.internal.base.PlainText;
+import org.jspecify.annotations.Nullable;
 
 /** A call of {@link Tables} has failed for a reason that only tables have. It had no effect. */
 public final class TableException extends PaxosException {
@@ -16,20 +17,35 @@ public final class TableException extends PaxosException {
         FULL,
         /** An earlier request had the same id, but another fingerprint. */
         REQUEST_ID_REUSED,
-        /** This code cannot read a row exactly, would lose one of its fields, or declares another key for its table. */
-        INCOMPATIBLE
+        /** This code does not fit the stored keys or fields, cannot read a row exactly, or would lose a field. */
+        INCOMPATIBLE,
+        /** Two rows would have the same values in a unique index. The message names both. */
+        DUPLICATE,
+        /** An index is still being built, the table is being dropped, or a member still runs library 0.6.0. */
+        NOT_READY
     }
 
     private final Reason reason;
 
+    /** The job after which a blocking call can succeed. */
+    final transient @Nullable TableJob awaited;
+
     TableException(Reason reason, String message) {
         super(PlainText.oneLine(message));
         this.reason = reason;
+        this.awaited = null;
     }
 
     TableException(Reason reason, String message, Throwable cause) {
         super(PlainText.oneLine(message), cause);
         this.reason = reason;
+        this.awaited = null;
+    }
+
+    TableException(String message, TableJob awaited) {
+        super(PlainText.oneLine(message));
+        this.reason = Reason.NOT_READY;
+        this.awaited = awaited;
     }
 
     /** Returns the cause as a value. */
@@ -43,9 +59,9 @@ public final class TableException extends PaxosException {
         return false;
     }
 
-    /** Returns true only after a timeout. */
+    /** Returns true only for {@link Reason#TIMEOUT} and {@link Reason#NOT_READY}. */
     @Override
     public boolean isTransient() {
-        return reason == Reason.TIMEOUT;
+        return reason == Reason.TIMEOUT || reason == Reason.NOT_READY;
     }
 }

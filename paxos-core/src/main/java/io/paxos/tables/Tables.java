@@ -18,9 +18,12 @@ import io.paxos.internal.tables.runtime.TableRuntime;
 import io.paxos.internal.tables.state.StateCapture;
 import io.paxos.typed.Codec;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -46,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tables {
     private final Supplier<TableRuntime> runtimes;
-    final TableDeclarations declarations;
+    final TableUpkeep upkeep = new TableUpkeep(this);
+    final TableDeclarations declarations = new TableDeclarations(upkeep::start);
     final boolean runsTwice;
 
     /** Null for the timeout of the node. */
@@ -54,16 +58,11 @@ public final class Tables {
 
     /** @param runtimes returns the same runtime each time, and may first start its node */
     Tables(Supplier<TableRuntime> runtimes, boolean runsTwice) {
-        this(runtimes, new TableDeclarations(), runsTwice, null);
+        this(runtimes, runsTwice, null);
     }
 
-    private Tables(
-            Supplier<TableRuntime> runtimes,
-            TableDeclarations declarations,
-            boolean runsTwice,
-            @Nullable Duration ownTimeout) {
+    private Tables(Supplier<TableRuntime> runtimes, boolean runsTwice, @Nullable Duration ownTimeout) {
         this.runtimes = runtimes;
-        this.declarations = declarations;
         this.runsTwice = runsTwice;
         this.ownTimeout = ownTimeout;
     }
@@ -97,7 +96,7 @@ public final class Tables {
      */
     public Tables withTimeout(Duration limit) {
         AllowedRange.require("timeout", limit, Duration.ofMillis(1), Duration.ofDays(1));
-        return new Tables(runtimes, declarations, runsTwice, limit);
+        return new Tables(runtimes, runsTwice, limit);
     }
 
     /**
@@ -115,7 +114,7 @@ public final class Tables {
      * @throws IllegalStateException if the caller is itself the function of an update or a read
      */
     public <R extends @Nullable Object> R update(Function<Rows, R> function) {
-        return start(function, null, true).await();
+        return upkeep.whenReady(() -> start(function, null, true).await());
     }
 
     /**
@@ -144,8 +143,8 @@ public final class Tables {
 
     /** Like {@link #updateOnce(String, String, Class, Function)}, with your own format for the result. */
     public <R> R updateOnce(String requestId, String fingerprint, Codec<R> result, Function<Rows, R> function) {
-        return start(function, new StoredRequest<>(requestId, fingerprint, result), true)
-                .await();
+        var request = new StoredRequest<>(requestId, fingerprint, result);
+        return upkeep.whenReady(() -> start(function, request, true).await());
     }
 
     /** Like {@link #updateOnce(String, String, Codec, Function)}, with the future of {@link #updateAsync}. */
@@ -169,7 +168,8 @@ public final class Tables {
 
     /**
      * Runs a function once, on the calling thread, with one consistent state. It writes nothing to the log, and delays
-     * no update. It may read any number of rows, and ignores the fields that this code does not know.
+     * no update. It may read any number of rows, and ignores the fields that this code does not know. Only
+     * {@linkplain Rows#scan(Index) an index that is being built} makes the function run again.
      *
      * @param level any level except {@link ReadLevel#at}
      * @throws PaxosException if the node cannot reach the level within the timeout
@@ -179,6 +179,10 @@ public final class Tables {
         Objects.requireNonNull(function, "function");
         checkArgument(level.timeMicros() == 0, "tables keep no past states, so they cannot be read at a time");
         FunctionScope.requireOutside();
+        return upkeep.whenReady(() -> readOnce(level, function));
+    }
+
+    private <R extends @Nullable Object> R readOnce(ReadLevel level, Function<Rows, R> function) {
         ReadResult<ReadCaptures.OpenCapture> state = captureAt(level);
         try (ReadCaptures.OpenCapture capture = state.value()) {
             Rows rows = new Rows(declarations, capture, table -> {}).atSlot(state.slot());
@@ -211,6 +215,77 @@ public final class Tables {
         Objects.requireNonNull(listener, "listener");
         FunctionScope.requireOutside();
         return runtime().watches().start(table.prefix, PlainText.oneLine(table.name()), () -> show(listener));
+    }
+
+    /**
+     * Waits without a time limit until an index covers all rows. Call it at the start, if no request should wait.
+     *
+     * @throws TableException if the index cannot be built. For duplicates, the message names two rows
+     */
+    public void awaitIndex(Index<?, ?> index) {
+        upkeep.awaitIndex(index);
+    }
+
+    /**
+     * Deletes each index on these fields that the given table does not declare, and returns whether there was one. A
+     * build that still declares it builds it again.
+     */
+    public boolean dropIndex(Table<?, ?> table, String... fields) {
+        return upkeep.dropIndex(table, List.of(fields));
+    }
+
+    /**
+     * Calls the function for each row, once for the whole cluster, and waits for the end without a time limit. Each
+     * page of rows is one update, which also stores the progress. So any node may make this call at each start. It
+     * continues an unfinished migration, and skips a finished one.
+     *
+     * <p>The rules of {@link #update} apply to the function. Its exception ends the call, and discards only that page.
+     * The service keeps running, so a row that is inserted at an earlier key meanwhile is not visited.
+     *
+     * @param name identifies the migration among those of the table
+     */
+    public <K, V> void migrate(String name, Table<K, V> table, BiConsumer<Rows, Map.Entry<K, V>> function) {
+        upkeep.migrate(TableJob.migrating(name, table, Objects.requireNonNull(function, "function")));
+    }
+
+    /** Like {@link #migrate(String, Table, BiConsumer)}. It writes each row again, which stores its conversions. */
+    public <K, V> void migrate(String name, Table<K, V> table) {
+        migrate(name, table, (rows, row) -> rows.put(table, row.getKey(), row.getValue()));
+    }
+
+    /**
+     * Gives a table a new name at once. The former name keeps working, for old code and for a rollback. Any node may
+     * make this call at each start, before it uses the new name.
+     *
+     * @return false if the table does not exist, or is already renamed
+     * @throws IllegalArgumentException if another table has the new name
+     */
+    public boolean rename(String table, String newName) {
+        Table.requireName(table);
+        Table.requireName(newName);
+        return upkeep.rename(table, newName);
+    }
+
+    /**
+     * Deletes a table with its rows, indexes and migrations, and waits for the end without a time limit. No function
+     * sees a part of the rows. Afterwards, its names are free for a table with any key and any fields.
+     *
+     * @return whether the table has existed
+     * @throws IllegalArgumentException if this is only a former name of a table
+     */
+    public boolean drop(String table) {
+        Table.requireName(table);
+        return upkeep.drop(table);
+    }
+
+    /**
+     * Checks that this code can read and update each row, and {@linkplain #awaitIndex awaits} the declared indexes.
+     *
+     * @return the number of rows
+     * @throws TableException with the first field or row that does not fit
+     */
+    public long check(Table<?, ?> table) {
+        return upkeep.check(table);
     }
 
     private void show(Consumer<Rows> listener) {

@@ -137,8 +137,12 @@ final class LayerTable {
         row("tables.state", API, "base model store");
         row("tables.batch", API, "base tables.state");
         row("tables.codec", "base");
-        row("tables.runtime", API, "model node.callback facade tables.state tables.batch");
-        row("tables", API, "base base.jvm json model typed tables.state tables.batch tables.codec tables.runtime");
+        row("tables.catalog", API, "base json tables.state tables.batch tables.codec");
+        row("tables.runtime", API, "tables.catalog model node.callback facade tables.state tables.batch");
+        row(
+                "tables",
+                API,
+                "tables.catalog base base.jvm json model typed tables.state tables.batch tables.codec tables.runtime");
         row("testing", API, "base base.jvm model storage transport facade tables typed");
 
         // No other row may use these, because their libraries can be absent at run time.

@@ -14,6 +14,7 @@ import io.paxos.InvalidCommandException;
 import io.paxos.ReadLevel;
 import io.paxos.ResultGoneException;
 import io.paxos.Watch;
+import io.paxos.internal.tables.state.RowKeys;
 import io.paxos.testing.TestCluster;
 import io.paxos.typed.Codec;
 import java.time.Duration;
@@ -337,8 +338,10 @@ class TablesTest {
         }
         Table<Unprintable, Long> table = Table.of("t", Unprintable.class, Codec.LONG);
 
-        assertEquals("some rows of t", table.describe(table.encodeKey(new Unprintable(1))));
-        assertEquals("the row a b of " + name, numbers.describe(numbers.encodeKey("a\nb")));
+        assertEquals(
+                "some rows of t", table.describe(RowKeys.concat(table.prefix, table.encodeKey(new Unprintable(1)))));
+        assertEquals(
+                "the row a b of " + name, numbers.describe(RowKeys.concat(numbers.prefix, numbers.encodeKey("a\nb"))));
     }
 
     @Test

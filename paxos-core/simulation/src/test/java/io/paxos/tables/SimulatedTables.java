@@ -38,7 +38,7 @@ final class SimulatedTables {
     private final SplittableRandom random;
     private final BatchSender sender;
     private final UpdateBatcher batcher;
-    private final TableDeclarations declarations = new TableDeclarations();
+    private final TableDeclarations declarations = new TableDeclarations(job -> {});
 
     private boolean isRunning;
 

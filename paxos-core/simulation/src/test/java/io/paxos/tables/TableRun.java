@@ -249,7 +249,8 @@ final class TableRun {
         for (SimulatedNode node : cluster.liveMembers()) {
             if (node.isUp() && !node.isWitness() && node.appliedSlot() == cluster.appliedSlot()) {
                 TableReplica replica = ((ObservedReplica) node.process().stateMachine()).replica;
-                Rows rows = new Rows(new TableDeclarations(), new ReadCaptures(replica, 1).open(), table -> {});
+                Rows rows =
+                        new Rows(new TableDeclarations(job -> {}), new ReadCaptures(replica, 1).open(), table -> {});
                 for (int table = 0; table < TableScript.TABLES.size(); table++) {
                     var all = new TableScript.Range(table, 0, keys, false, keys);
                     assertEquals(expected.scan(all), TableScript.storeOf(rows).scan(all), "the final state");

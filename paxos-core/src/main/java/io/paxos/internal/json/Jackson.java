@@ -3,7 +3,9 @@ package io.paxos.internal.json;
 
 import static io.paxos.internal.base.Checks.checkState;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import io.paxos.internal.base.jvm.OldestVersions;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +33,18 @@ abstract class Jackson {
         /** Returns the value, or throws a {@link BindingException}. */
         @Nullable
         Object read(byte[] json, @Nullable ReadOptions options);
+    }
+
+    /**
+     * A field that Jackson writes.
+     *
+     * @param member the field or the accessor that has its value
+     */
+    record Property(
+            String name, List<String> aliases, @Nullable AnnotatedElement member) {
+        static Property of(String name, @Nullable JsonAlias alias, @Nullable AnnotatedElement member) {
+            return new Property(name, alias == null ? List.of() : List.of(alias.value()), member);
+        }
     }
 
     private static final class Present {
@@ -86,6 +100,9 @@ abstract class Jackson {
 
     /** Returns the binding for the specified format, which converts no stored value. */
     abstract Binding bind(Class<?> type);
+
+    /** Returns the fields of a class in the specified format, or null if Jackson does not write it as an object. */
+    abstract @Nullable List<Property> propertiesOf(Class<?> type);
 
     /** Returns the binding with which library 0.6.0 writes and reads the rows of tables. */
     abstract Binding bindFirstFormat(Class<?> type);

@@ -120,6 +120,12 @@ final class Jackson2Mappers extends Jackson {
     }
 
     @Override
+    @Nullable
+    List<Property> propertiesOf(Class<?> type) {
+        return Jackson2Properties.of(Specified.MAPPER, type);
+    }
+
+    @Override
     Binding bindFirstFormat(Class<?> type) {
         return new Jackson2Binding(FirstFormat.MAPPER.writer(), FirstFormat.MAPPER.readerFor(type));
     }

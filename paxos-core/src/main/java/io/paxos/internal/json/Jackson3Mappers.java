@@ -115,6 +115,12 @@ final class Jackson3Mappers extends Jackson {
     }
 
     @Override
+    @Nullable
+    List<Property> propertiesOf(Class<?> type) {
+        return Jackson3Properties.of(Specified.MAPPER, type);
+    }
+
+    @Override
     Binding bindFirstFormat(Class<?> type) {
         return new Jackson3Binding(FirstFormat.MAPPER.writer(), FirstFormat.MAPPER.readerFor(type));
     }

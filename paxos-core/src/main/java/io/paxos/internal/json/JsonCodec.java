@@ -38,6 +38,11 @@ public final class JsonCodec<T> {
         return survey.isOpen();
     }
 
+    /** Returns the version of Jackson that this codec uses. */
+    Jackson jacksonAmong(List<Jackson> present) {
+        return survey.choose(present);
+    }
+
     boolean isPlain() {
         return survey.isPlain();
     }

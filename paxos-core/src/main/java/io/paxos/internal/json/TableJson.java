@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.json;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.paxos.internal.base.LossyValueException;
 import java.util.Arrays;
 import java.util.List;
@@ -22,6 +24,8 @@ public final class TableJson<T> {
     private final Class<T> type;
     private final List<Jackson> present;
     private volatile @Nullable List<Jackson.Binding> firstFormats;
+    private volatile @Nullable TypeOutline outline;
+    private volatile Jackson.@Nullable Binding parts;
 
     /** @throws IllegalStateException if the application has no suitable Jackson */
     public TableJson(Class<T> type) {
@@ -63,6 +67,31 @@ public final class TableJson<T> {
             throw new LossyValueException(
                     "until all members run library 0.7.0 or later, " + refused.getMessage(), refused);
         }
+    }
+
+    /** Returns the stored names and types of the fields. */
+    public TypeOutline outline() {
+        TypeOutline known = outline;
+        if (known == null) {
+            known = new TypeOutliner(codec.jacksonAmong(present)).outlineOf(type);
+            outline = known;
+        }
+        return known;
+    }
+
+    /** Returns the JSON that a value has as a field of a row in format 2. It is not read back. */
+    public byte[] writePart(@Nullable Object value) {
+        Jackson.Binding binding = parts;
+        if (binding == null) {
+            binding = codec.jacksonAmong(present).bind(Object.class);
+            parts = binding;
+        }
+        return value == null ? "null".getBytes(UTF_8) : binding.write(value);
+    }
+
+    /** Returns whether the text spells its values as format 2 does. */
+    public boolean hasOneSpelling(byte[] json) {
+        return codec.isPlain() || isMarked(json);
     }
 
     /** Reads each known field exactly, and skips the others. */

@@ -18,8 +18,8 @@ public interface RowSource {
     /** Returns a copy of the value, or null. */
     byte @Nullable [] get(byte[] key);
 
-    /** Like {@link #get}, but sees only committed rows, and is not validated. Use it for rows that never change. */
-    byte @Nullable [] getCommitted(byte[] key);
+    /** Like {@link #get}, but may record no read. Use it for a row that changes only together with its catalog. */
+    byte @Nullable [] peek(byte[] key);
 
     Cursor scan(KeySpan span, boolean isDescending);
 }

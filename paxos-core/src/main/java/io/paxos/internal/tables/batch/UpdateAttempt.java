@@ -178,8 +178,10 @@ public final class UpdateAttempt implements RowSource {
     }
 
     @Override
-    public synchronized byte @Nullable [] getCommitted(byte[] key) {
-        return requireOpen().get(key);
+    public synchronized byte @Nullable [] peek(byte[] key) {
+        return writes.containsKey(key) || pending.containsKey(key)
+                ? get(key)
+                : requireOpen().get(key);
     }
 
     @Override
@@ -206,6 +208,22 @@ public final class UpdateAttempt implements RowSource {
         writes.put(key, new Write(key, value));
     }
 
+    /** Like {@link #put}, for several keys. Beyond a limit it writes none, because the function may catch that. */
+    public synchronized void putAll(List<Write> all) {
+        long moreRows = 0;
+        long moreBytes = 0;
+        for (Write write : all) {
+            Write replaced = writes.get(write.key());
+            moreRows += replaced == null ? 1 : 0;
+            moreBytes +=
+                    lengthOf(write.value()) - (replaced == null ? -write.key().length : lengthOf(replaced.value()));
+        }
+        requireOpen();
+        countRows(moreRows);
+        countBytes(moreBytes);
+        all.forEach(write -> writes.put(write.key(), write));
+    }
+
     /** Adds an event. The attempt keeps the array. */
     public synchronized void emit(byte[] event) {
         requireOpen();
@@ -218,11 +236,15 @@ public final class UpdateAttempt implements RowSource {
     }
 
     private void countRow() {
-        if (rows >= TableLimits.UPDATE_ROWS_MAX) {
+        countRows(1);
+    }
+
+    private void countRows(long more) {
+        if (rows + more > TableLimits.UPDATE_ROWS_MAX) {
             throw tooLarge("an update may read and write at most " + TableLimits.UPDATE_ROWS_MAX
                     + " rows; limit its scans, and use several updates");
         }
-        rows++;
+        rows += more;
     }
 
     private void countBytes(long more) {

@@ -2,14 +2,18 @@
 package io.paxos.internal.tables.codec;
 
 import static io.paxos.internal.base.Checks.checkArgument;
+import static io.paxos.internal.base.Checks.checkPresent;
 
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.function.Function;
@@ -68,15 +72,37 @@ public final class KeyShape {
         if (type == Instant.class) {
             return simple(Instant.class, "instant", KeyShape::encodeInstant, KeyShape::decodeInstant);
         }
+        if (type == Boolean.class || type == boolean.class) {
+            return simple(Boolean.class, "boolean", flag -> new byte[] {(byte) (flag ? 1 : 0)}, in -> in.get() != 0);
+        }
+        if (type == LocalDate.class) {
+            return simple(LocalDate.class, "date", day -> encodeLong(day.toEpochDay()), KeyShape::decodeDate);
+        }
+        if (type.isEnum()) {
+            return ofEnum(type);
+        }
         checkArgument(
                 type.isRecord() && depth < DEPTH_MAX,
-                "a key must be a String, Long, Integer, UUID, Instant, or a record of those; not " + type.getName());
+                "a key must be a String, Long, Integer, Boolean, UUID, Instant, LocalDate, enum, or a record of those;"
+                        + " not " + type.getName());
         return ofRecord(type, depth);
     }
 
     private static <T> KeyShape simple(
             Class<T> type, String name, Function<T, byte[]> encoder, Function<ByteBuffer, Object> decoder) {
         return new KeyShape(type, name, List.of(), key -> encoder.apply(type.cast(key)), decoder);
+    }
+
+    /** A constant is stored by its name, so that a new or moved one changes no key. */
+    private static KeyShape ofEnum(Class<?> type) {
+        Map<String, Object> constants = new HashMap<>();
+        for (Object constant : type.getEnumConstants()) {
+            constants.put(((Enum<?>) constant).name(), constant);
+        }
+        return new KeyShape(type, "enum", List.of(), key -> encodeText(((Enum<?>) key).name()), in -> {
+            String name = OrderedText.decode(in);
+            return checkPresent(constants.get(name), type.getSimpleName() + " has no constant " + name);
+        });
     }
 
     /** The name lists the components' names, because two swapped ones of the same type would mix up all keys. */
@@ -116,8 +142,13 @@ public final class KeyShape {
         return encoder.apply(key);
     }
 
+    /** Returns whether a single value stands for a whole key, and not for the first component of a record. */
+    public boolean isWholeKey(@Nullable Object value) {
+        return parts.isEmpty() || type.isInstance(value);
+    }
+
     /** Encodes the beginning of a text, or the first components of a record. */
-    public byte[] encodePrefix(List<?> values) {
+    public byte[] encodePrefix(List<? extends @Nullable Object> values) {
         if (type == String.class && values.size() == 1 && values.get(0) instanceof String text) {
             return OrderedText.encode(text);
         }
@@ -185,6 +216,10 @@ public final class KeyShape {
                 .put(encodeLong(time.getEpochSecond()))
                 .putInt(time.getNano())
                 .array();
+    }
+
+    private static LocalDate decodeDate(ByteBuffer in) {
+        return LocalDate.ofEpochDay(decodeLong(in));
     }
 
     private static Instant decodeInstant(ByteBuffer in) {

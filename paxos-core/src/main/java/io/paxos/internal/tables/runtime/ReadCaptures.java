@@ -46,7 +46,7 @@ public final class ReadCaptures {
         }
 
         @Override
-        public byte @Nullable [] getCommitted(byte[] key) {
+        public byte @Nullable [] peek(byte[] key) {
             return get(key);
         }
 

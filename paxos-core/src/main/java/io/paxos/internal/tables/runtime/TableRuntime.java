@@ -34,6 +34,7 @@ public final class TableRuntime {
     private final BudgetReporter budget;
     private final ReadCaptures reads;
     private final TableWatches watches;
+    private final BackgroundJobs jobs;
     private final Thread timer;
 
     private volatile boolean isTimerIdle;
@@ -49,6 +50,7 @@ public final class TableRuntime {
         this.budget = new BudgetReporter(node, replica, sender);
         this.updates = new UpdateRunner(node, replica, budget::sender, reads, this::fail);
         this.watches = new TableWatches(node, replica, this::fail);
+        this.jobs = new BackgroundJobs(node);
         this.timer = new Thread(this::runTimer, "paxos-" + node.node() + "-tables-timer");
     }
 
@@ -68,6 +70,10 @@ public final class TableRuntime {
 
     public TableWatches watches() {
         return watches;
+    }
+
+    public BackgroundJobs jobs() {
+        return jobs;
     }
 
     public ReadCaptures reads() {
@@ -175,6 +181,7 @@ public final class TableRuntime {
         isStopped = true;
         LockSupport.unpark(timer);
         updates.stop(new CallEnd.Refused(reason, detail));
+        jobs.stop();
     }
 
     /** Returns the reasons for the health. */
@@ -182,6 +189,7 @@ public final class TableRuntime {
         List<String> problems = new ArrayList<>(budget.problems());
         problems.addAll(updates.problems());
         problems.addAll(watches.problems());
+        problems.addAll(jobs.problems());
         return problems;
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
  */
 final class BatchValidator {
     private final UpdateBatch batch;
+    private final TableState state;
     private final RowStore rows;
     private final RowTurns turns;
     private final long quotaBytes;
@@ -29,6 +30,7 @@ final class BatchValidator {
 
     BatchValidator(UpdateBatch batch, TableState state) {
         this.batch = batch;
+        this.state = state;
         this.rows = state.rows;
         this.turns = state.turns;
         this.quotaBytes = state.budgets.quotaBytes();
@@ -49,6 +51,10 @@ final class BatchValidator {
     }
 
     private UpdateVerdict decide(UpdateRecord update) {
+        int outdated = CatalogGuard.findOutdated(update, batch.version(), state);
+        if (outdated != CatalogGuard.NONE) {
+            return UpdateVerdict.lostAt(outdated);
+        }
         int item = 0;
         for (Read read : update.reads()) {
             if (!holds(read)) {

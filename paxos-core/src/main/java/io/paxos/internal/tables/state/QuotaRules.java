@@ -38,7 +38,8 @@ record QuotaRules(long bytes, long requestBytes, long quotaBytes) {
     }
 
     /**
-     * An update that frees as much as it adds passes even beyond the quota.
+     * An update that frees as much as it adds passes even beyond the quota. So does a change of a catalog, because
+     * it precedes each drop.
      *
      * @param sizes returns the size of a present row, or 0
      */
@@ -46,7 +47,7 @@ record QuotaRules(long bytes, long requestBytes, long quotaBytes) {
         long growth = 0;
         long requestGrowth = 0;
         for (Write write : writes) {
-            long size = sizeOf(write);
+            long size = CatalogKeys.isCatalog(write.key()) ? 0 : sizeOf(write);
             requestGrowth += RowKeys.isRequest(write.key()) ? size : 0;
             growth += size;
         }
@@ -57,7 +58,7 @@ record QuotaRules(long bytes, long requestBytes, long quotaBytes) {
             return Kind.COMMITTED;
         }
         for (Write write : writes) {
-            growth -= sizes.applyAsLong(write.key());
+            growth -= CatalogKeys.isCatalog(write.key()) ? 0 : sizes.applyAsLong(write.key());
         }
         return growth <= 0 || bytes + growth <= quotaBytes ? Kind.COMMITTED : Kind.FULL;
     }

@@ -15,6 +15,7 @@ import java.util.Arrays;
  *   1 · request id                     the fingerprint and the result of a request
  *   2 · table (6 bytes) · key          a row
  *   3 · time (8 bytes) · 1 · request id    the expiry of a request; only apply writes it
+ *   4 to 6                             see {@link CatalogKeys}
  *   8 · hash of a request id           a request of {@link CompactRequests}; only after the switch of formats
  * </pre>
  *
@@ -76,16 +77,16 @@ public final class RowKeys {
         return isRequest(key) || key[0] == EXPIRIES;
     }
 
-    /** Returns whether a command may write this key. It may delete only rows. */
+    /** Returns whether a command may write this key. It may delete neither a request nor a catalog. */
     static boolean isWritable(byte[] key, boolean isDeletion) {
         if (key.length == 0) {
             return false;
         }
         return switch (key[0]) {
-            case DECLARATIONS -> !isDeletion && key.length == PREFIX_BYTES;
+            case DECLARATIONS -> key.length == PREFIX_BYTES;
             case REQUESTS, COMPACT_REQUESTS -> !isDeletion && key.length <= 1 + TableLimits.KEY_BYTES_MAX;
             case ROWS -> key.length >= PREFIX_BYTES && key.length <= PREFIX_BYTES + TableLimits.KEY_BYTES_MAX;
-            default -> false;
+            default -> CatalogKeys.isWritable(key, isDeletion);
         };
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** One state of all tables, and the rules by which a command changes it. Not thread-safe. */
 final class TableState {
@@ -43,7 +44,11 @@ final class TableState {
     long replacedBytes;
 
     private final TreeMap<Long, Long> changeVersionByTable = new TreeMap<>();
+    private final TableAliases aliases = new TableAliases();
     private long restoredVersion;
+
+    /** No catalog has a higher version. */
+    long catalogVersionMax;
 
     /** The version of the last write to a table, or of the restore. */
     long changeVersion;
@@ -81,10 +86,21 @@ final class TableState {
             replacedBytes += value == null ? rows.remove(key) : rows.put(key, value, version);
             if (RowKeys.hasExpiryRow(key)) {
                 rows.put(RowKeys.expiryOf(expiryMillis, key), new byte[0], version);
-            } else if (RowKeys.isRow(key)) {
-                changeVersionByTable.put(RowKeys.tableOf(key), version);
+            } else if (RowKeys.isRow(key) || CatalogKeys.isCatalog(key)) {
+                noteChange(key, value);
                 changeVersion = version;
             }
+        }
+    }
+
+    private void noteChange(byte[] key, byte @Nullable [] value) {
+        if (value != null && CatalogKeys.isCatalog(key)) {
+            catalogVersionMax = version;
+            aliases.onCatalog(key, value);
+        }
+        changeVersionByTable.put(RowKeys.tableOf(key), version);
+        for (long name : aliases.namesOf(RowKeys.tableOf(key))) {
+            changeVersionByTable.put(name, version);
         }
     }
 
@@ -175,6 +191,7 @@ final class TableState {
         TableState state = new TableState();
         state.version = in.readLong();
         state.restoredVersion = state.version;
+        state.catalogVersionMax = state.version;
         state.changeVersion = state.version;
         state.expiredVersion = in.readLong();
         state.budgets = new MemberBudgets(Collections.unmodifiableSortedMap(SnapshotFields.readByNode(in)));
@@ -200,6 +217,9 @@ final class TableState {
                 byte[] stored = SnapshotFields.readBytes(in, "value", TableLimits.VALUE_BYTES_MAX + Long.BYTES);
                 checkIo(stored.length >= Long.BYTES, "the snapshot has a row without a version");
                 rows.count(key, stored, 1);
+                if (CatalogKeys.isCatalog(key)) {
+                    aliases.onCatalog(key, RowStore.valueOf(stored));
+                }
                 return stored;
             }
         });

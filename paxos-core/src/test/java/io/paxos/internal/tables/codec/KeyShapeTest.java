@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -66,6 +67,17 @@ final class KeyShapeTest {
                 "610101c3a900" + "7fffffffffffffff" + "800000000000000100000002" + "80000003"
                         + "00000000000000040000000000000005",
                 HexFormat.of().formatHex(SHAPE.encode(key)));
+    }
+
+    @Test
+    void theBytesOfEnumsDatesAndBooleansNeverChange() {
+        record Slot(Thread.State state, LocalDate day, boolean isFree) {}
+        KeyShape shape = KeyShape.of(Slot.class);
+        var key = new Slot(Thread.State.NEW, LocalDate.of(1969, 12, 31), true);
+
+        assertEquals("(enum state, date day, boolean isFree)", shape.name());
+        assertEquals("4e455700" + "7fffffffffffffff" + "01", HexFormat.of().formatHex(shape.encode(key)));
+        assertEquals(key, shape.decode(ByteBuffer.wrap(shape.encode(key))));
     }
 
     @Test

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.json;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The form in which the JSON of a Java type is stored.
+ *
+ * @param type such as {@code long}, {@code Instant}, {@code enum}, {@code list of object} or {@code any}
+ * @param isPrimitive whether a missing value is read as 0 or false
+ * @param constants the stored names of an enum
+ * @param fields those of an object, also inside lists and maps. A sealed type has those of all its kinds
+ */
+public record TypeOutline(String type, boolean isPrimitive, List<String> constants, List<NamedField> fields) {
+    public static final String LIST = "list of ";
+    public static final String MAP = "map of ";
+    public static final String OBJECT = "object";
+    public static final String ENUM = "enum";
+    public static final String TEXT = "String";
+
+    /** The type of a value whose form is open, or is decided by code of the application. */
+    public static final String ANY = "any";
+
+    private static final Set<String> NUMBERS =
+            Set.of("byte", "short", "int", "long", "float", "double", "BigInteger", "BigDecimal");
+
+    /** A field with its stored name. Jackson also reads it under its aliases. */
+    public record NamedField(String name, List<String> aliases, TypeOutline outline) {}
+
+    static TypeOutline of(String type) {
+        return new TypeOutline(type, false, List.of(), List.of());
+    }
+
+    TypeOutline inside(String container) {
+        return new TypeOutline(container + type, false, constants, fields);
+    }
+
+    public static boolean isNumber(String type) {
+        return NUMBERS.contains(type);
+    }
+
+    /** Returns whether a value can have both types, with the same meaning. Each read still checks its own value. */
+    public static boolean areCompatible(String one, String other) {
+        if (one.equals(other) || one.equals(ANY) || other.equals(ANY)) {
+            return true;
+        }
+        for (String container : List.of(LIST, MAP)) {
+            if (one.startsWith(container) && other.startsWith(container)) {
+                return areCompatible(one.substring(container.length()), other.substring(container.length()));
+            }
+        }
+        return (isNumber(one) && isNumber(other))
+                || (one.equals(TEXT) && isText(other))
+                || (other.equals(TEXT) && isText(one));
+    }
+
+    private static boolean isText(String type) {
+        return !isNumber(type)
+                && !type.equals("boolean")
+                && !type.equals(OBJECT)
+                && !type.startsWith(LIST)
+                && !type.startsWith(MAP);
+    }
+
+    /** Returns the number of maps around the innermost value. */
+    public int mapDepth() {
+        return (type.length() - type.replace(MAP, "").length()) / MAP.length();
+    }
+
+    /** Returns the field with a path such as {@code address.zip}. A path passes through lists and maps. */
+    public Optional<TypeOutline> find(String path) {
+        for (NamedField field : fields) {
+            if (path.equals(field.name)) {
+                return Optional.of(field.outline);
+            }
+            if (path.startsWith(field.name + ".")) {
+                return field.outline.find(path.substring(field.name.length() + 1));
+            }
+        }
+        return Optional.empty();
+    }
+}

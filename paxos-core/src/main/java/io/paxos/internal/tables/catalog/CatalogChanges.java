@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.catalog;
+
+import static io.paxos.internal.base.Checks.checkArgument;
+
+import io.paxos.internal.tables.batch.RowSource;
+import io.paxos.internal.tables.batch.UpdateAttempt;
+import io.paxos.internal.tables.state.CatalogKeys;
+import io.paxos.internal.tables.state.KeySpan;
+import io.paxos.internal.tables.state.RowKeys;
+import io.paxos.internal.tables.state.StoredRow;
+
+/** Renames and drops tables, and deletes what was dropped. Each method is one update, and needs no class of a row. */
+public final class CatalogChanges {
+    private CatalogChanges() {}
+
+    /**
+     * Gives a table a further name, and returns whether that has changed anything. No row moves.
+     *
+     * @throws IllegalArgumentException if another table has the new name
+     */
+    public static boolean rename(UpdateAttempt update, String name, String newName) {
+        CatalogRow source = CatalogRow.read(update, RowKeys.prefixOf(name));
+        Catalog catalog = source.decode(name);
+        if (!exists(update, source) || catalog.isDropping()) {
+            return false;
+        }
+        if (!catalog.names().contains(newName)) {
+            checkArgument(
+                    !exists(update, CatalogRow.read(update, RowKeys.prefixOf(newName))),
+                    "cannot rename " + name + ", because the table " + newName + " exists; drop that one first");
+            CatalogRow.write(update, newName, Catalog.empty(catalog.names().getFirst()));
+        } else if (!catalog.name().equals(name) || name.equals(newName)) {
+            return false;
+        }
+        CatalogRow.write(update, catalog.renamedTo(newName));
+        return true;
+    }
+
+    /**
+     * Closes a table for all functions, and returns whether it exists. {@link #clean} then deletes it.
+     *
+     * @throws IllegalArgumentException if this is only a former name
+     */
+    public static boolean beginDrop(UpdateAttempt update, String name) {
+        CatalogRow row = CatalogRow.read(update, RowKeys.prefixOf(name));
+        Catalog catalog = row.decode(name);
+        if (!exists(update, row)) {
+            return false;
+        }
+        checkArgument(
+                catalog.name().equals(name),
+                name + " is a former name of the table " + catalog.name()
+                        + ", and dropping it would delete those rows");
+        if (!catalog.isDropping()) {
+            CatalogRow.write(update, catalog.dropping());
+        }
+        return true;
+    }
+
+    private static boolean exists(UpdateAttempt update, CatalogRow row) {
+        return update.get(RowKeys.declarationOf(row.prefix())) != null;
+    }
+
+    /** Deletes one page of a table or an index that is being dropped. */
+    public static PageEnd clean(UpdateAttempt update, String name, int rowsMax) {
+        CatalogRow row = CatalogRow.read(update, RowKeys.prefixOf(name));
+        Catalog catalog = row.decode(name);
+        byte[] prefix = row.prefix();
+        if (catalog.isDropping()) {
+            if (deleteSome(update, CatalogKeys.entriesOf(prefix), rowsMax)
+                    || deleteSome(update, prefix, rowsMax)
+                    || deleteSome(update, CatalogKeys.progressOf(prefix), rowsMax)) {
+                return PageEnd.DELETED;
+            }
+            update.put(RowKeys.declarationOf(prefix), null);
+            // An empty catalog stays, because its version stops the updates that were captured before the drop.
+            catalog.names().forEach(each -> CatalogRow.write(update, each, Catalog.empty(each)));
+            return PageEnd.DONE;
+        }
+        for (StoredIndex index : catalog.indexes()) {
+            if (!index.isMaintained()) {
+                if (!deleteSome(update, CatalogKeys.entriesOf(prefix, index.id()), rowsMax)) {
+                    update.put(CatalogKeys.buildOf(prefix, index.id()), null);
+                    CatalogRow.write(update, catalog.without(index));
+                }
+                return PageEnd.DELETED;
+            }
+        }
+        return PageEnd.DONE;
+    }
+
+    /** Returns whether any key had this prefix. */
+    private static boolean deleteSome(UpdateAttempt update, byte[] prefix, int rowsMax) {
+        RowSource.Cursor rows = update.scan(KeySpan.startingWith(prefix), false);
+        for (int count = 0; count < rowsMax; count++) {
+            StoredRow row = rows.next();
+            if (row == null) {
+                return count > 0;
+            }
+            update.put(row.key(), null);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.catalog;
+
+import io.paxos.internal.json.TypeOutline;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One way in which a field is stored. A conversion begins a new form, and a compatible type joins the present one.
+ *
+ * @param types the {@linkplain TypeOutline#type types} of all builds that have written this form
+ * @param constants the names of an enum, from all those builds
+ * @param fields the fields of an object, from all those builds
+ */
+public record FieldForm(List<String> types, List<String> constants, List<StoredField> fields) {
+    public static final FieldForm UNKNOWN = new FieldForm(List.of(), List.of(), List.of());
+
+    boolean accepts(String type) {
+        return types.stream().allMatch(stored -> TypeOutline.areCompatible(stored, type));
+    }
+
+    /** Returns the field that has or has had this name. */
+    Optional<StoredField> fieldNamed(String name) {
+        return fields.stream().filter(field -> field.names().contains(name)).findFirst();
+    }
+}

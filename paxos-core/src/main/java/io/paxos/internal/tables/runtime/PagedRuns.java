@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.runtime;
+
+import io.paxos.CommandTooLargeException;
+import io.paxos.NodeClosedException;
+import io.paxos.NodeFailedException;
+import io.paxos.PaxosException;
+import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.tables.catalog.PageEnd;
+import io.paxos.internal.tables.catalog.PageStart;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+/** Runs the pages of a long job one after the other, on the calling thread. */
+public final class PagedRuns {
+    /** The other updates of the node wait for a page, so it is small. */
+    private static final int ROWS_MAX = 100;
+
+    private static final int FAILURES_MAX = 10;
+    private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private PagedRuns() {}
+
+    /**
+     * Returns when the job is done. It repeats a page after a transient failure, also after an unknown outcome, because
+     * each page begins at the stored progress. While another node moves that progress, this one only observes it.
+     *
+     * @param page commits one page
+     */
+    public static void run(Function<PageStart, PageEnd> page) {
+        byte[] expected = null;
+        int rowsMax = ROWS_MAX;
+        int failures = 0;
+        while (true) {
+            try {
+                PageEnd end = page.apply(new PageStart(expected, rowsMax));
+                if (end.isDone()) {
+                    return;
+                }
+                expected = end.progress();
+                rowsMax = Math.min(ROWS_MAX, rowsMax + 1);
+                failures = 0;
+                if (end.kind() == PageEnd.Kind.YIELDED) {
+                    pause();
+                }
+            } catch (CommandTooLargeException tooLarge) {
+                if (rowsMax == 1) {
+                    throw tooLarge;
+                }
+                rowsMax /= 2;
+            } catch (NodeClosedException | NodeFailedException ended) {
+                throw ended;
+            } catch (PaxosException failed) {
+                if (!failed.isTransient()
+                        || ++failures == FAILURES_MAX
+                        || Thread.currentThread().isInterrupted()) {
+                    throw failed;
+                }
+                rowsMax = Math.max(1, rowsMax / 2);
+                pause();
+            }
+        }
+    }
+
+    /** Waits a moment for something that another node does. */
+    public static void pause() {
+        CallbackDispatcher.beforeBlocking();
+        LockSupport.parkNanos(WAIT_NANOS);
+    }
+}

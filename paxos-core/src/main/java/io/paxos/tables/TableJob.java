@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.tables;
+
+import static io.paxos.internal.base.Checks.checkArgument;
+
+import io.paxos.internal.tables.batch.CallFailures;
+import io.paxos.internal.tables.batch.UpdateAttempt;
+import io.paxos.internal.tables.catalog.CatalogChanges;
+import io.paxos.internal.tables.catalog.CatalogRow;
+import io.paxos.internal.tables.catalog.IndexDefinition;
+import io.paxos.internal.tables.catalog.IndexedRows;
+import io.paxos.internal.tables.catalog.PageEnd;
+import io.paxos.internal.tables.catalog.PageStart;
+import io.paxos.internal.tables.catalog.RowPages;
+import io.paxos.internal.tables.catalog.StoredIndex;
+import io.paxos.internal.tables.codec.OrderedText;
+import io.paxos.internal.tables.state.CatalogKeys;
+import io.paxos.internal.tables.state.StoredRow;
+import io.paxos.internal.tables.state.TableLimits;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+
+/**
+ * Work that takes many updates. Any node can run any page of it, at any time.
+ *
+ * @param name describes the work, and identifies it on one node
+ * @param page the function of one update
+ */
+record TableJob(String name, BiFunction<Rows, PageStart, PageEnd> page) {
+    static final String SWITCH_ADVICE = " must wait until all members run library 0.7.0 or later";
+
+    /** Has no page. A caller that waits for it only waits until the log uses the formats of version 0.7. */
+    static final TableJob SWITCH = new TableJob("the switch of formats", (_, _) -> PageEnd.DONE);
+
+    static TableException beforeSwitch(String subject) {
+        return new TableException(subject + SWITCH_ADVICE, SWITCH);
+    }
+
+    /** Deletes a table that is being dropped, or its dropped indexes. */
+    static TableJob cleaning(String table) {
+        return new TableJob(
+                "deleting the dropped data of " + table,
+                (rows, start) -> CatalogChanges.clean(rows.requireUpdate(), table, start.rowsMax()));
+    }
+
+    static <K, V> TableJob migrating(String name, Table<K, V> table, BiConsumer<Rows, Map.Entry<K, V>> function) {
+        checkArgument(!name.isBlank(), "the name of a migration is blank");
+        byte[] encoded = CallFailures.requireSize(
+                "the name of a migration", OrderedText.encode(name), TableLimits.KEY_BYTES_MAX);
+        return new TableJob("the migration " + name, (rows, start) -> {
+            OpenTable<K, V> open = rows.use(table);
+            return RowPages.visit(
+                    rows.requireUpdate(),
+                    open.prefix,
+                    CatalogKeys.migrationOf(open.prefix, encoded),
+                    start,
+                    row -> function.accept(rows, Map.entry(table.decodeKey(row.key()), rows.decode(open, row))));
+        });
+    }
+
+    static <K, V> TableJob building(Index<K, V> index) {
+        return new TableJob("building " + index, (rows, start) -> build(rows, index, start));
+    }
+
+    /** Writers maintain the index from its first page on, so the pages need to cover only the older rows. */
+    private static <K, V> PageEnd build(Rows rows, Index<K, V> index, PageStart start) {
+        UpdateAttempt update = rows.requireUpdate();
+        var _ = CatalogRow.read(update, index.table.prefix);
+        if (!rows.use(index.table).exists) {
+            return PageEnd.DONE;
+        }
+        OpenTable<K, V> open = rows.useForWrite(index.table);
+        if (open.fit.isReady(index) || open.fit.isSuperseded(index)) {
+            return PageEnd.DONE;
+        }
+        StoredIndex stored = open.fit.storedOf(index).orElseThrow(() -> beforeSwitch(index.toString()));
+        IndexedRows writer = open.writer(update);
+        byte[] progressKey = CatalogKeys.buildOf(open.prefix, stored.id());
+        PageEnd end = RowPages.visit(update, open.prefix, progressKey, start, row -> {
+            byte[] value = asWrittenToday(open, stored.definition(), row);
+            if (!Arrays.equals(value, row.value())) {
+                writer.write(row.key(), value);
+            }
+            writer.cover(stored, row.key(), value);
+        });
+        if (end.isDone()) {
+            update.put(progressKey, null);
+            CatalogRow.write(update, open.fit.stored.withState(stored::equals, StoredIndex.State.READY));
+        }
+        return end;
+    }
+
+    /**
+     * Returns the row with the indexed values that this code reads in it. The stored ones can differ: in the format of
+     * library 0.6.0, under an alias, before a conversion, or if a constructor has a default.
+     */
+    private static <V> byte[] asWrittenToday(OpenTable<?, V> open, IndexDefinition index, StoredRow row) {
+        if (open.table.json().hasOneSpelling(row.value()) && index.isCompleteIn(row.value())) {
+            return row.value();
+        }
+        byte[] rewritten = open.toStored(open.table.encodeValue(open.decode(row, false)));
+        byte[] before =
+                index.findValues(row.value()).map(IndexDefinition.Values::bytes).orElse(null);
+        byte[] after =
+                index.findValues(rewritten).map(IndexDefinition.Values::bytes).orElse(null);
+        if (Arrays.equals(before, after)) {
+            return row.value();
+        }
+        var _ = open.decode(row, true);
+        return rewritten;
+    }
+}
