@@ -250,6 +250,23 @@ groups:
           summary: "A hold has lost entries on {{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }}"
           description: The node's log names the reader. Let it catch up now, because other members may have the entries.
 
+      - alert: PaxosQueueItemsFailed
+        # Each node reports the same items. The minimum ignores a node that is behind.
+        expr: min by (cluster, queue) (paxos_queue_items{state="failed"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The queue {{ $labels.queue }} of {{ $labels.cluster }} has set {{ $value }} items aside"
+          description: The log has the exceptions. Fix their cause, and then retry or drop the items, as in queues.md.
+
+      - alert: PaxosQueueDelayed
+        expr: min by (cluster, queue) (paxos_queue_delay_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Due items of the queue {{ $labels.queue }} of {{ $labels.cluster }} wait for a worker"
+          description: Start workers, or give them more threads. A thread dump shows handlers that hang.
+
       - alert: PaxosMemberUnreachable
         expr: paxos_member_reachable == 0
         for: 2m

@@ -180,6 +180,19 @@ tests:
           - {labels: '{alertname="PaxosHoldDropped",node="n1",group="2"}', value: 1}
   - interval: 1m
     input_series:
+      - {series: 'paxos_queue_items{cluster="a",node="n1",queue="mails",state="failed"}', values: 1+0x10}
+      - {series: 'paxos_queue_items{cluster="a",node="n1",queue="hooks",state="due"}', values: 9+0x10}
+      - {series: 'paxos_queue_delay_seconds{cluster="a",node="n1",queue="hooks"}', values: 301+0x10}
+      - {series: 'paxos_queue_delay_seconds{cluster="a",node="n1",queue="mails"}', values: 900+0x10}
+      - {series: 'paxos_queue_delay_seconds{cluster="a",node="n2",queue="mails"}', values: 300+0x10}
+    promql_expr_test:
+      - expr: count by (alertname, queue) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="PaxosQueueItemsFailed",queue="mails"}', value: 1}
+          - {labels: '{alertname="PaxosQueueDelayed",queue="hooks"}', value: 1}
+  - interval: 1m
+    input_series:
       - {series: 'paxos_unknown_slots{cluster="a",node="n1",group="7"}', values: 3+0x20}
       - {series: 'paxos_unknown_slots{cluster="a",node="n2"}', values: 4+0x20}
     alert_rule_test:

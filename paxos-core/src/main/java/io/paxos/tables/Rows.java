@@ -7,13 +7,18 @@ import static io.paxos.internal.base.Checks.checkState;
 
 import io.paxos.CommandTooLargeException;
 import io.paxos.ReadLevel;
+import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.tables.batch.RowSource;
 import io.paxos.internal.tables.batch.UpdateAttempt;
+import io.paxos.internal.tables.queue.ItemPlace;
 import io.paxos.internal.tables.state.KeySpan;
 import io.paxos.internal.tables.state.StoredRow;
 import io.paxos.typed.Codec;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -135,8 +140,68 @@ public final class Rows {
     }
 
     /**
-     * Adds an event, which readers of the log get if the update commits. Use it for side effects, through a
-     * {@code LogConsumer}. {@link Tables#json} creates a codec.
+     * Adds an item that is due at once, and returns its new id. Workers get it only if the update commits.
+     *
+     * @throws IllegalArgumentException if the codec could not decode the value, or its JSON would change a field
+     * @throws IllegalStateException in a read
+     */
+    public <T> String enqueue(WorkQueue<T> queue, T value) {
+        return queue.enqueue(requireUpdate(), null, value, null);
+    }
+
+    /** Like {@link #enqueue(WorkQueue, Object)}, for an item that is due when a worker's clock reaches this time. */
+    public <T> String enqueue(WorkQueue<T> queue, T value, Instant due) {
+        return queue.enqueue(requireUpdate(), null, value, Objects.requireNonNull(due, "due"));
+    }
+
+    /**
+     * Like {@link #enqueue(WorkQueue, Object, Instant)}, and replaces any item with this id. A handler that has
+     * already begun with the old item continues, but its end does not affect the new one.
+     *
+     * @param id 1 to 256 bytes
+     */
+    public <T> String enqueue(WorkQueue<T> queue, String id, T value, Instant due) {
+        return queue.enqueue(
+                requireUpdate(), Objects.requireNonNull(id, "id"), value, Objects.requireNonNull(due, "due"));
+    }
+
+    /** Removes an item, also a failed one, and returns whether it has existed. A worker that has it continues. */
+    public boolean cancel(WorkQueue<?> queue, String id) {
+        return queue.cancel(requireUpdate(), id);
+    }
+
+    /**
+     * Removes the item of a handler as a part of this update. Write only if this returns true, and those writes take
+     * effect exactly once.
+     *
+     * @return false if the item has been finished, cancelled or replaced
+     */
+    public boolean finish(QueueItem<?> item) {
+        return item.queue.finish(requireUpdate(), item.stored);
+    }
+
+    /** Makes a failed item due again, with all its attempts. Returns false if no failed item has this id. */
+    public boolean retry(WorkQueue<?> queue, String id) {
+        return queue.retry(requireUpdate(), id);
+    }
+
+    /** Returns at most this number of the items that wait or run, earliest first. */
+    public <T> List<QueueItem<T>> pending(WorkQueue<T> queue, int limit) {
+        requireOpen();
+        AllowedRange.require("limit", limit, 0, Integer.MAX_VALUE);
+        return queue.itemsOf(queue.rows.pending(source, limit));
+    }
+
+    /** Returns at most this number of the items that were set aside after their last attempt, oldest first. */
+    public <T> List<QueueItem<T>> failed(WorkQueue<T> queue, int limit) {
+        requireOpen();
+        AllowedRange.require("limit", limit, 0, Integer.MAX_VALUE);
+        return queue.itemsOf(queue.rows.list(source, ItemPlace.Section.FAILED, limit));
+    }
+
+    /**
+     * Adds an event, which a {@code LogConsumer} gets in the order of the log if the update commits. For a side effect,
+     * prefer {@link #enqueue}. {@link Tables#json} creates a codec.
      *
      * @throws IllegalArgumentException if the codec could not decode the event, or its JSON would change a value
      * @throws IllegalStateException in a read

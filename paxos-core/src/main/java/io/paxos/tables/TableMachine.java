@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class TableMachine implements NodeAwareStateMachine {
 
     private final long heapBytes = Runtime.getRuntime().maxMemory();
     private final TableReplica replica = new TableReplica(heapBytes);
+    private final CompletableFuture<TableRuntime> started = new CompletableFuture<>();
 
     private long bytesMax = heapBytes / HEAP_DIVISOR;
     private Duration requestRetention = Duration.ofHours(1);
@@ -105,7 +107,7 @@ public final class TableMachine implements NodeAwareStateMachine {
             }
             return tables().runtime();
         };
-        return new Tables(runtime, runsTwice);
+        return new Tables(runtime, started, runsTwice);
     }
 
     @Override
@@ -113,22 +115,21 @@ public final class TableMachine implements NodeAwareStateMachine {
         requireUnstarted();
         var sender = new BatchSender(node.node().number(), bytesMax, requestRetention.toMillis());
         var runtime = new TableRuntime(node, replica, sender);
-        tables = new Tables(() -> runtime, runsTwice);
+        tables = new Tables(() -> runtime, started, runsTwice);
         runtime.start();
+        started.complete(runtime);
     }
 
     @Override
     public void onEnd(NodeEnd end) {
-        Tables started = tables;
-        if (started != null) {
-            started.runtime().stop(end.failed() ? Outcome.Reason.FAILED : Outcome.Reason.CLOSED, end.reason());
+        if (started.isDone()) {
+            started.join().stop(end.failed() ? Outcome.Reason.FAILED : Outcome.Reason.CLOSED, end.reason());
         }
     }
 
     @Override
     public List<String> problems() {
-        Tables started = tables;
-        return started == null ? List.of() : started.runtime().problems();
+        return started.isDone() ? started.join().problems() : List.of();
     }
 
     @Override

@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tables {
     private final Supplier<TableRuntime> runtimes;
+    private final CompletableFuture<TableRuntime> started;
     final TableUpkeep upkeep = new TableUpkeep(this);
     final TableDeclarations declarations = new TableDeclarations(upkeep::start);
     final boolean runsTwice;
@@ -57,12 +58,17 @@ public final class Tables {
     private final @Nullable Duration ownTimeout;
 
     /** @param runtimes returns the same runtime each time, and may first start its node */
-    Tables(Supplier<TableRuntime> runtimes, boolean runsTwice) {
-        this(runtimes, runsTwice, null);
+    Tables(Supplier<TableRuntime> runtimes, CompletableFuture<TableRuntime> started, boolean runsTwice) {
+        this(runtimes, started, runsTwice, null);
     }
 
-    private Tables(Supplier<TableRuntime> runtimes, boolean runsTwice, @Nullable Duration ownTimeout) {
+    private Tables(
+            Supplier<TableRuntime> runtimes,
+            CompletableFuture<TableRuntime> started,
+            boolean runsTwice,
+            @Nullable Duration ownTimeout) {
         this.runtimes = runtimes;
+        this.started = started;
         this.runsTwice = runsTwice;
         this.ownTimeout = ownTimeout;
     }
@@ -96,7 +102,7 @@ public final class Tables {
      */
     public Tables withTimeout(Duration limit) {
         AllowedRange.require("timeout", limit, Duration.ofMillis(1), Duration.ofDays(1));
-        return new Tables(runtimes, runsTwice, limit);
+        return new Tables(runtimes, started, runsTwice, limit);
     }
 
     /**
@@ -286,6 +292,17 @@ public final class Tables {
      */
     public long check(Table<?, ?> table) {
         return upkeep.check(table);
+    }
+
+    /**
+     * Starts threads that handle the items of a queue. Call it on each node that should share the work. Never blocks,
+     * and starts no node: in Spring, the workers begin with the node.
+     *
+     * @param threads the number of handlers that may run at once on this node; 1 to 1,024
+     */
+    public <T> QueueWorkers work(WorkQueue<T> queue, int threads, QueueWorkers.ItemHandler<T> handler) {
+        FunctionScope.requireOutside();
+        return QueueWorkers.startAfter(started, queue, threads, handler);
     }
 
     private void show(Consumer<Rows> listener) {

@@ -215,10 +215,9 @@ public final class TestCluster<M extends StateMachine> implements AutoCloseable 
      * on disk is closed normally; {@code StateMachineCheck} tests its crashes.
      */
     public void kill(PaxosNode node) {
-        RunningServers.of(startOf(idOf(node)).node())
-                .configuration()
-                .transport()
-                .close();
+        var running = RunningServers.of(startOf(idOf(node)).node());
+        running.machineServices().abandonWork();
+        running.configuration().transport().close();
         stop(node);
     }
 

@@ -60,7 +60,7 @@ final class LayerTable {
     static final Set<String> PURE = names(
             "base model message protocol node.client node.figures node.time",
             "group.exchange group.sender host.placement host.relay host.courier simulation.synod",
-            "tables.state tables.batch");
+            "tables.state tables.batch tables.queue");
 
     /** Each row that may log uses this one. */
     private static final String LOG = "base.log";
@@ -136,13 +136,19 @@ final class LayerTable {
         row("consumer", API, "base base.jvm model node.callback facade tables.state");
         row("tables.state", API, "base model store");
         row("tables.batch", API, "base tables.state");
+        row("tables.queue", API, "base tables.state tables.batch");
         row("tables.codec", "base");
         row("tables.catalog", API, "base json tables.state tables.batch tables.codec");
-        row("tables.runtime", API, "tables.catalog model node.callback facade tables.state tables.batch");
+        row(
+                "tables.runtime",
+                API,
+                "base tables.queue",
+                "tables.catalog model node.callback facade tables.state tables.batch");
         row(
                 "tables",
                 API,
-                "tables.catalog base base.jvm json model typed tables.state tables.batch tables.codec tables.runtime");
+                "tables.catalog base base.jvm json model typed tables.state tables.batch tables.codec tables.runtime",
+                "tables.queue");
         row("testing", API, "base base.jvm model storage transport facade tables typed");
 
         // No other row may use these, because their libraries can be absent at run time.

@@ -22,6 +22,7 @@ import io.paxos.internal.tables.state.TableReplica;
 import io.paxos.typed.Codec;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,7 @@ final class SimulatedTables {
         return process == other;
     }
 
-    private TableReplica replica() {
+    TableReplica replica() {
         return ((TableRun.ObservedReplica) process.stateMachine()).replica;
     }
 
@@ -67,13 +68,13 @@ final class SimulatedTables {
     }
 
     /** Runs a step after a delay, unless the process has ended. */
-    private void after(long micros, Runnable step) {
+    void after(long micros, Runnable step) {
         run.cluster.scheduler().after(micros, () -> {
             if (process.isDead()) {
                 return;
             }
             step.run();
-            batcher.drainEnded().forEach(call -> ((Update) call).report());
+            batcher.drainEnded().forEach(call -> ((ReportingCall) call).report());
             if (!isRunning && batcher.prepare()) {
                 isRunning = true;
                 after(drawDelay(), this::open);
@@ -181,7 +182,31 @@ final class SimulatedTables {
                 : new Outcome.Unknown(Optional.empty(), "the node has failed");
     }
 
-    private final class Update extends UpdateCall {
+    /** Runs an update that is no part of the history. */
+    void submit(Function<UpdateAttempt, Object> function, long timeoutMillis, Consumer<CallEnd> listener) {
+        var call = new ReportingCall(nowMillis() + timeoutMillis, false) {
+            @Override
+            protected Object run(UpdateAttempt attempt) {
+                return function.apply(attempt);
+            }
+
+            @Override
+            void report() {
+                listener.accept(end());
+            }
+        };
+        after(1, () -> batcher.add(call));
+    }
+
+    private abstract static class ReportingCall extends UpdateCall {
+        ReportingCall(long deadlineMillis, boolean runsTwice) {
+            super(deadlineMillis, runsTwice);
+        }
+
+        abstract void report();
+    }
+
+    private final class Update extends ReportingCall {
         private final TableHistory.Call call;
 
         Update(TableHistory.Call call, long deadlineMillis) {
@@ -205,6 +230,7 @@ final class SimulatedTables {
             return function.apply(new Rows(declarations, attempt, table -> {}));
         }
 
+        @Override
         void report() {
             switch (end()) {
                 case CallEnd.Returned returned -> run.onEnd(call, TableHistory.End.ANSWERED, (String) returned.value());

@@ -100,6 +100,9 @@ final class TableRun {
     private final Map<NodeId, SimulatedTables> tablesByNode = new TreeMap<>();
     private final List<TableHistory.Call> requests = new ArrayList<>();
 
+    /** Only odd seeds have a queue, because it makes a run longer. */
+    private final @Nullable QueueRun queue;
+
     private boolean hasFaults = true;
     private long lastOperation;
 
@@ -125,6 +128,7 @@ final class TableRun {
         this.hasSmallHeaps = random.nextInt(5) == 0;
         this.history = new TableHistory(retentionMillis);
         this.cluster = new SimulatedCluster(scheduler, recorder, config, ObservedReplica::new);
+        this.queue = seed % 2 == 0 ? null : new QueueRun(this, scheduler.independentRandom("queue"));
     }
 
     /** Throws an {@link AssertionError} for any violation. */
@@ -140,6 +144,9 @@ final class TableRun {
             cluster.scheduler().after(random.nextLong(1, faultMicros), () -> callAtRandomNodes(burst));
             left -= burst;
         }
+        if (queue != null) {
+            queue.begin(faultMicros);
+        }
         runUntil(faultMicros, () -> false);
         membership.end();
         faults.end();
@@ -147,6 +154,9 @@ final class TableRun {
         cluster.record(new TraceEvent.FaultsEnded(cluster.nowMicros()));
         runUntil(1_000_000, () -> false);
         runUntil(SETTLE_MICROS, () -> cluster.hasConverged() && membership.unfinishedChange() == null);
+        if (queue != null) {
+            queue.check();
+        }
         contend();
         assertTrue(runUntil(SETTLE_MICROS, cluster::hasConverged), "the replicas have not converged");
         cluster.recordEnd();
@@ -154,7 +164,7 @@ final class TableRun {
         checkFinalState(history.check());
     }
 
-    private boolean runUntil(long micros, BooleanSupplier isDone) {
+    boolean runUntil(long micros, BooleanSupplier isDone) {
         for (long left = micros; left > 0 && !isDone.getAsBoolean(); left -= SLICE_MICROS) {
             cluster.runFor(SLICE_MICROS);
             requireNoViolation();
@@ -203,7 +213,7 @@ final class TableRun {
         return history.invoke(script, request, cluster.nowMicros());
     }
 
-    private SimulatedTables tablesOf(SimulatedNode node) {
+    SimulatedTables tablesOf(SimulatedNode node) {
         return tablesByNode.compute(node.id(), (id, tables) -> {
             if (tables != null && tables.runsOn(node.process())) {
                 return tables;

@@ -29,6 +29,7 @@ class TableSimulationTest {
         if (only == null) {
             assertTrue(ends.get("ANSWERED") > 100 * seeds, ends::toString);
             assertTrue(ends.keySet().containsAll(List.of("Unknown", "TimedOut", "Refused", "Full")), ends::toString);
+            assertTrue(ends.get("Item") > 10 * seeds && ends.get("Redelivered") > seeds, ends::toString);
         }
     }
 
@@ -60,6 +61,49 @@ class TableSimulationTest {
 
     static Stream<Trap> traps() {
         return Stream.of(
+                new Trap(
+                        "a request gives way within its retention",
+                        "state.CompactRequests",
+                        "ByteBuffer.wrap(stored).getLong() <= nowMillis",
+                        "true"),
+                new Trap(
+                        "an update with withheld writes counts as committed",
+                        "batch.UpdateBatcher",
+                        "call.unfitWrites = attempt.withheldWrites;",
+                        "call.unfitWrites = null;"),
+                new Trap(
+                        "a worker removes the item that has replaced its own",
+                        "queue.QueueRows",
+                        " || !present.serial().equals(handled.serial())",
+                        ""),
+                new Trap(
+                        "a worker that has lost its item still changes it",
+                        "queue.QueueRows",
+                        "if (ownLease(update, claimed) == null) {",
+                        "if (false) {"),
+                new Trap(
+                        "a claim stores no lease",
+                        "queue.QueueRows",
+                        "update.put(keys.leaseKeyOf(place), own.encode());",
+                        ""),
+                new Trap("a replaced item keeps its place", "queue.QueueRows", "cancel(update, item.id());", ""),
+                new Trap(
+                        "an item that has failed is dropped",
+                        "queue.QueueRows",
+                        "put(update, moved, claimed.lease().attempts());",
+                        ""),
+                new Trap("a renewal changes nothing", "queue.QueueRows", "lease.renewals() + 1", "lease.renewals()"),
+                new Trap("a timer fires early", "queue.ItemChooser", "&& item.place.micros() <= now.dayMicros()", ""),
+                new Trap(
+                        "the lease of a dead worker never expires",
+                        "queue.ItemChooser",
+                        "1_000L * item.lease.millis()",
+                        "1_000_000_000L * item.lease.millis()"),
+                new Trap(
+                        "an item that has not begun counts as handled",
+                        "queue.QueueDispatcher",
+                        "ReportKind.NOT_BEGUN",
+                        "ReportKind.SUCCEEDED"),
                 new Trap(
                         "a result without writes is not validated",
                         "state.BatchValidator",

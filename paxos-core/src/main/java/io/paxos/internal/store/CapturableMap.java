@@ -96,6 +96,11 @@ public final class CapturableMap {
             return root.ceiling(key);
         }
 
+        /** See {@link CapturableMap#visitRange}. */
+        public boolean visitRange(byte[] from, byte[] to, BiPredicate<byte[], byte[]> visitor) {
+            return root.visitRange(from, to, visitor);
+        }
+
         /** Returns the last entry whose key is below this one, or null. */
         public Map.@Nullable Entry<byte[], byte[]> lower(byte[] key) {
             return root.lower(key);

@@ -73,7 +73,7 @@ final class TablesBenchmark {
         Stream.concat(benchmark.plain.stream(), benchmark.nodes.stream()).forEach(PaxosNode::close);
     }
 
-    private static <M extends StateMachine> List<M> start(Path home, Supplier<M> factory, List<PaxosNode> nodes) {
+    static <M extends StateMachine> List<M> start(Path home, Supplier<M> factory, List<PaxosNode> nodes) {
         String peers =
                 "n1=127.0.0.1:%s,n2=127.0.0.1:%s,n3=127.0.0.1:%s".formatted(Ports.free(), Ports.free(), Ports.free());
         List<M> machines = List.of(factory.get(), factory.get(), factory.get());
@@ -184,7 +184,7 @@ final class TablesBenchmark {
         return stop(loads);
     }
 
-    private static List<ClosedLoad> stop(List<ClosedLoad> loads) throws InterruptedException {
+    static List<ClosedLoad> stop(List<ClosedLoad> loads) throws InterruptedException {
         loads.forEach(ClosedLoad::stop);
         for (ClosedLoad load : loads) {
             load.awaitEnd();
@@ -192,7 +192,7 @@ final class TablesBenchmark {
         return loads;
     }
 
-    private static double rateOf(List<ClosedLoad> loads) {
+    static double rateOf(List<ClosedLoad> loads) {
         return loads.stream().mapToDouble(ClosedLoad::perSecond).sum();
     }
 

@@ -379,6 +379,7 @@ public final class LocalNode implements PaxosNode, StartsAtFirstUse {
     public void close() {
         start.forbidStart().ifPresent(running -> {
             requireNotHosted("close the host");
+            running.machineServices().finishWork();
             running.runtime().close();
         });
     }

@@ -6,6 +6,7 @@ import io.paxos.internal.facade.NodeCounts;
 import io.paxos.internal.facade.NodeTimings;
 import io.paxos.internal.facade.ServerMeters;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The gauges and counters of a node. This class and {@code TimerMetric} define everything that Micrometer and JMX
@@ -16,15 +17,30 @@ public final class NodeMetrics implements ServerMeters {
     private final RunningNode node;
     private final NodeMetricSet metrics;
 
+    /** Callers notice a change by the identity of the list. */
+    private record JoinedMetrics(List<List<Metric>> parts, List<Metric> all) {}
+
+    private volatile @Nullable JoinedMetrics joined;
+
     NodeMetrics(RunningNode node) {
         this.node = node;
         this.metrics = new NodeMetricSet(node);
     }
 
-    /** Returns all gauges and counters. The list changes with the members and with the holds. */
+    /** Returns all gauges and counters. The list changes with the members, the holds and the queues. */
     @Override
     public List<Metric> all() {
-        return metrics.exported();
+        var parts = List.of(metrics.exported(), node.machineServices().metrics());
+        if (parts.getLast().isEmpty()) {
+            return parts.getFirst();
+        }
+        JoinedMetrics current = joined;
+        if (current == null || !current.parts.equals(parts)) {
+            current = new JoinedMetrics(
+                    parts, parts.stream().flatMap(List::stream).toList());
+            joined = current;
+        }
+        return current.all;
     }
 
     @Override

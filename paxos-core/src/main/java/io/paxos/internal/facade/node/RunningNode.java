@@ -71,6 +71,7 @@ public final class RunningNode implements RunningServer {
     public final ServedBackup servedBackup = new ServedBackup(this);
     private final StatusSource statusSource;
     private final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);
+    private volatile MachineServices machineServices = MachineServices.NONE;
 
     public RunningNode(CheckedConfiguration configuration, StartedLog started, boolean isHosted) {
         this.isHosted = isHosted;
@@ -108,6 +109,14 @@ public final class RunningNode implements RunningServer {
     /** Stops the node for a reason that a restart with the same settings does not remove. */
     public void stopForOperator(String reason) {
         runtime.stopForOperator(reason);
+    }
+
+    public void attach(MachineServices services) {
+        machineServices = services;
+    }
+
+    public MachineServices machineServices() {
+        return machineServices;
     }
 
     public GroupRules rules() {
@@ -363,6 +372,7 @@ public final class RunningNode implements RunningServer {
     @Override
     public void prepareToClose() {
         runtime().prepareToClose();
+        machineServices.finishWork();
     }
 
     /** Returns the counters of the transport by name. */

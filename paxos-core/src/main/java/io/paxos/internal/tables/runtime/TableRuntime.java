@@ -35,6 +35,7 @@ public final class TableRuntime {
     private final ReadCaptures reads;
     private final TableWatches watches;
     private final BackgroundJobs jobs;
+    private final RunningQueues queues;
     private final Thread timer;
 
     private volatile boolean isTimerIdle;
@@ -51,10 +52,12 @@ public final class TableRuntime {
         this.updates = new UpdateRunner(node, replica, budget::sender, reads, this::fail);
         this.watches = new TableWatches(node, replica, this::fail);
         this.jobs = new BackgroundJobs(node);
+        this.queues = new RunningQueues(this, new QueueMetrics(replica));
         this.timer = new Thread(this::runTimer, "paxos-" + node.node() + "-tables-timer");
     }
 
     public void start() {
+        RunningServers.of(node).attach(queues);
         timer.setDaemon(true);
         timer.setUncaughtExceptionHandler((ended, thrown) -> fail(thrown));
         timer.start();
@@ -74,6 +77,14 @@ public final class TableRuntime {
 
     public BackgroundJobs jobs() {
         return jobs;
+    }
+
+    public RunningQueues queues() {
+        return queues;
+    }
+
+    TableReplica replica() {
+        return replica;
     }
 
     public ReadCaptures reads() {
@@ -168,7 +179,7 @@ public final class TableRuntime {
     }
 
     /** The batcher may be inconsistent after such an error. A node that only read would still attract updates. */
-    private void fail(Throwable thrown) {
+    void fail(Throwable thrown) {
         RunningServers.of(node).fail("the updates of tables have stopped", thrown);
         stop(
                 Outcome.Reason.FAILED,
@@ -180,6 +191,7 @@ public final class TableRuntime {
     public void stop(Outcome.Reason reason, String detail) {
         isStopped = true;
         LockSupport.unpark(timer);
+        queues.abandonWork();
         updates.stop(new CallEnd.Refused(reason, detail));
         jobs.stop();
     }
@@ -190,6 +202,7 @@ public final class TableRuntime {
         problems.addAll(updates.problems());
         problems.addAll(watches.problems());
         problems.addAll(jobs.problems());
+        problems.addAll(queues.problems());
         return problems;
     }
 }

@@ -4,6 +4,8 @@ package io.paxos.internal.tables.state;
 import io.paxos.internal.store.CapturableMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** An unchanging state of all tables. Thread-safe. */
@@ -43,6 +45,26 @@ public final class StateCapture {
         return quota.requestBytes() > 0 && !quota.isTight(0)
                 ? UpdateVerdict.Kind.COMMITTED
                 : quota.verdictOn(writes, key -> RowStore.sizeOfStored(key, view.get(key)));
+    }
+
+    /** Passes each row of the span to the visitor, in ascending order. Returns their number. */
+    public long visit(KeySpan span, Consumer<StoredRow> visitor) {
+        return visitStored(span, (key, stored) -> visitor.accept(new StoredRow(key, RowStore.valueOf(stored))));
+    }
+
+    /** Returns the number of rows in the span. */
+    public long count(KeySpan span) {
+        return visitStored(span, (key, stored) -> {});
+    }
+
+    private long visitStored(KeySpan span, BiConsumer<byte[], byte[]> visitor) {
+        long[] count = {0};
+        view.visitRange(span.from(), span.to(), (key, stored) -> {
+            visitor.accept(key, stored);
+            count[0]++;
+            return true;
+        });
+        return count[0];
     }
 
     /** Returns the first row that a scan of the span meets, or null. */

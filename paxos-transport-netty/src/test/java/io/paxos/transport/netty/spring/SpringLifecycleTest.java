@@ -24,6 +24,7 @@ import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.model.Entry;
 import io.paxos.tables.TableMachine;
 import io.paxos.tables.Tables;
+import io.paxos.tables.WorkQueue;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.AdminServer;
@@ -39,6 +40,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -248,6 +250,43 @@ class SpringLifecycleTest extends SpringFixture {
 
         assertFalse(user.hasStartedNode);
         assertEquals(runs, calls.get());
+    }
+
+    /** Its handler returns only after the context has begun to close. */
+    static final class Mailer implements AutoCloseable {
+        static final WorkQueue<String> MAILS = WorkQueue.of("mails", Codec.STRING);
+
+        final List<String> calls = new CopyOnWriteArrayList<>();
+        final boolean hasStartedNode;
+
+        Mailer(Tables tables, ServerLifecycle lifecycle) {
+            tables.work(MAILS, 1, item -> {
+                calls.add("sending " + item.value());
+                eventually("the close", () -> lifecycle.readinessObstacles().contains("the application shuts down"));
+                calls.add("sent");
+            });
+            this.hasStartedNode = lifecycle.startedServer().isPresent();
+        }
+
+        @Override
+        public void close() {
+            calls.add("closed");
+        }
+    }
+
+    @Test
+    void workersBeginWithTheNodeAndEndBeforeTheBeansThatTheyUse() {
+        context.registerBean(StateMachine.class, TableMachine::new);
+        start(Mailer.class);
+        Mailer mailer = context.getBean(Mailer.class);
+        context.getBean(PaxosNode.class).awaitReady(TIMEOUT);
+        context.getBean(Tables.class).withTimeout(TIMEOUT).update(rows -> rows.enqueue(Mailer.MAILS, "a"));
+        eventually("the handler", () -> !mailer.calls.isEmpty());
+
+        context.close();
+
+        assertFalse(mailer.hasStartedNode);
+        assertEquals(List.of("sending a", "sent", "closed"), mailer.calls);
     }
 
     @Test

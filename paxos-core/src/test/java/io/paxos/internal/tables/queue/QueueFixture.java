@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.queue;
+
+import io.paxos.Outcome;
+import io.paxos.internal.tables.batch.CallEnd;
+import io.paxos.internal.tables.batch.PendingBatch;
+import io.paxos.internal.tables.batch.UpdateAttempt;
+import io.paxos.internal.tables.batch.UpdateBatcher;
+import io.paxos.internal.tables.batch.UpdateCall;
+import io.paxos.internal.tables.state.BatchSender;
+import io.paxos.internal.tables.state.TableReplica;
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
+import java.util.UUID;
+import java.util.function.Function;
+
+/** A queue on a real replica, whose updates commit at once. */
+final class QueueFixture {
+    final TableReplica replica = new TableReplica(1 << 30);
+    final QueueRows queue = new QueueRows("mails", null);
+
+    private long lastSerial;
+
+    CallEnd update(Function<UpdateAttempt, Object> function) {
+        var batcher = new UpdateBatcher(1 << 20);
+        var call = new UpdateCall(1_000, false) {
+            @Override
+            protected Object run(UpdateAttempt rows) {
+                return function.apply(rows);
+            }
+        };
+        batcher.add(call);
+        batcher.prepare();
+        batcher.open(replica.capture(), 0);
+        UpdateAttempt attempt = batcher.next(0);
+        attempt.run();
+        batcher.finish(attempt);
+        PendingBatch batch = batcher.close();
+        if (batch != null) {
+            var position = new Position(1, 0);
+            byte[] command = batch.encode(new BatchSender(1, 1 << 28, 1_000));
+            batcher.onOutcome(
+                    batch, new Outcome.Done(replica.apply(new Entry(position, 0, SessionId.NONE, command)), position));
+        }
+        return call.end();
+    }
+
+    void enqueue(ItemPlace.Section section, long micros, String id, byte[] value) {
+        var item = StoredItem.of(new ItemPlace(section, micros, id), new UUID(0, ++lastSerial), value);
+        update(rows -> {
+            queue.enqueue(rows, item);
+            return true;
+        });
+    }
+
+    QueueCounts countsAt(long dayMicros) {
+        return QueueCounts.of(replica.capture(), queue.keys(), dayMicros);
+    }
+}
