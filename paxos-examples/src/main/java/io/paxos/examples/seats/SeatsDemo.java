@@ -24,7 +24,7 @@ public final class SeatsDemo {
         try (var cluster = TestCluster.of(3, TableMachine::new)) {
             Function<PaxosNode, Seats> at =
                     node -> new Seats(cluster.machine(node).tables(), HOLD_TIME);
-            cluster.nodes().forEach(node -> at.apply(node).expireWhileLeading(node));
+            cluster.nodes().forEach(node -> at.apply(node).startExpiring());
             PaxosNode leader = cluster.leader();
             Seats first = at.apply(leader);
             Seats second = at.apply(cluster.followers().get(0));

@@ -71,7 +71,7 @@ final class AuditedService {
                 .stateMachine(machine)
                 .start();
         var service = new AuditedService(node, machine.tables());
-        service.seats.expireWhileLeading(node);
+        service.seats.startExpiring();
         service.repeat(arguments[3].equals("1") ? service::transferOld : service::transferNew);
         service.repeat(service::sell);
         service.repeat(service::audit);
