@@ -14,6 +14,7 @@ import io.paxos.InvalidCommandException;
 import io.paxos.ReadLevel;
 import io.paxos.ResultGoneException;
 import io.paxos.Watch;
+import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.state.RowKeys;
 import io.paxos.testing.TestCluster;
 import io.paxos.typed.Codec;
@@ -34,6 +35,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -181,6 +183,18 @@ class TablesTest {
                 TableException.class, () -> on(1).updateOnce(name, "other", Long.class, rows -> increment(rows, "a")));
         assertEquals(TableException.Reason.REQUEST_ID_REUSED, reused.reason());
         assertEquals(Optional.of(1L), valueOf("a"));
+    }
+
+    @Test
+    void aRequestIsFoundInEitherFormat() {
+        for (boolean isCompact : List.of(false, true)) {
+            var request = new StoredRequest<>(name + isCompact, "body", Codec.LONG);
+            BiFunction<Long, Boolean, Long> call = (result, format) -> on(1).update(
+                            rows -> request.around(inner -> result, (UpdateAttempt) rows.source(), format)
+                                    .apply(rows));
+
+            assertEquals(List.of(1L, 1L), List.of(call.apply(1L, isCompact), call.apply(2L, !isCompact)));
+        }
     }
 
     @Test

@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.Month;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.function.BiFunction;
 
 /**
  * A node with a table whose JSON differs between 0.6.0 and later versions. It uses only the API of 0.6.0.
@@ -50,6 +52,10 @@ final class ParcelService {
     private ParcelService() {}
 
     public static void main(String[] args) throws IOException {
+        serve(args, ParcelService::answer);
+    }
+
+    static void serve(String[] args, BiFunction<Tables, String, String> answers) throws IOException {
         var machine = new TableMachine();
         try (PaxosNode node = PaxosNode.builder()
                 .cluster("parcels")
@@ -63,9 +69,17 @@ final class ParcelService {
             var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
             for (String line = input.readLine(); line != null; line = input.readLine()) {
                 node.awaitReady(Duration.ofMinutes(1));
-                System.out.println(ANSWER + raise(machine.tables().withTimeout(Duration.ofMinutes(1)), line));
+                System.out.println(ANSWER + answers.apply(machine.tables().withTimeout(Duration.ofMinutes(1)), line));
             }
         }
+    }
+
+    /** A line that begins with "request" is the id of a request, whose first run draws the answer. */
+    static String answer(Tables tables, String line) {
+        return line.startsWith("request")
+                ? tables.updateOnce(
+                        line, "", String.class, rows -> UUID.randomUUID().toString())
+                : raise(tables, line);
     }
 
     private static String raise(Tables tables, String secret) {

@@ -52,10 +52,13 @@ class TablesUpgradeIT {
 
         start(0, CURRENT);
         assertEachMemberUpdates("null");
+        String mail = ask(0, "enqueue");
+        String early = ask(0, "request 1");
         String refusal = ask(0, "9f2c");
         assertTrue(refusal.contains(TOO_EARLY), refusal);
 
         start(0, released);
+        assertEquals(early, ask(0, "request 1"));
         assertEachMemberUpdates("null");
 
         for (int i = 0; i < 3; i++) {
@@ -68,6 +71,9 @@ class TablesUpgradeIT {
         } while (answer.contains(TOO_EARLY));
         assertEquals(nextRow("9f2c"), answer);
         assertEachMemberUpdates("9f2c");
+        assertEquals(early, ask(1, "request 1"));
+        assertEquals(ask(0, "request 2"), ask(2, "request 2"));
+        assertEquals(mail + ": your parcel has arrived", ask(1, "send"));
     }
 
     /** The released server has no tables. They run with Jackson 3, but their compilation needs both versions. */
@@ -131,7 +137,7 @@ class TablesUpgradeIT {
                         "-Xmx256m",
                         "-cp",
                         classPath,
-                        ParcelService.class.getName(),
+                        (classPath.equals(CURRENT) ? ParcelMails.class : ParcelService.class).getName(),
                         name,
                         root.resolve(name).toString(),
                         peers)

@@ -3,6 +3,7 @@ package io.paxos.internal.tables.runtime;
 
 import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.tables.state.BatchSender;
 import io.paxos.internal.tables.state.MemberBudgets;
@@ -13,9 +14,11 @@ import io.paxos.internal.tables.state.UpdateBatchCodec;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** Keeps this node's budget in the log as the {@link BudgetRules} demand, and reports a quota that is nearly used. */
 final class BudgetReporter {
+    private static final Logger LOG = Loggers.of(BudgetReporter.class);
     private static final int WARNING_PERCENT = 90;
 
     /** A member counts as down after this silence, or after two maximum election timeouts if that is longer. */
@@ -89,6 +92,18 @@ final class BudgetReporter {
                 ? "the tables use " + bytes + " bytes, more than half of this node's heap of " + replica.heapBytes()
                         + "; raise -Xmx. The other members continue"
                 : null;
+    }
+
+    /** A lack of memory can strike any thread, and its error names no cause. */
+    void explainFailure() {
+        long bytes = replica.usage().bytes();
+        if (bytes > limiting.budgetBytes()) {
+            LOG.error(
+                    "{}: the tables have outgrown this node: {} bytes, in a heap of {}; raise -Xmx",
+                    node.node(),
+                    bytes,
+                    replica.heapBytes());
+        }
     }
 
     private static boolean isMember(NodeStatus status, int id) {

@@ -194,6 +194,9 @@ public final class TableRuntime {
         queues.abandonWork();
         updates.stop(new CallEnd.Refused(reason, detail));
         jobs.stop();
+        if (reason == Outcome.Reason.FAILED) {
+            budget.explainFailure();
+        }
     }
 
     /** Returns the reasons for the health. */
