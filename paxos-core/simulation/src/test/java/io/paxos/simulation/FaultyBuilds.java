@@ -109,6 +109,9 @@ final class FaultyBuilds implements Upgrades {
     /** The members that have stored each skip. */
     private final Map<Position, Set<MemberId>> skipped = new HashMap<>();
 
+    /** For each skip, a slot that does not precede its decision. */
+    private final Map<Position, Long> decidedBy = new HashMap<>();
+
     /** For each member, the skips that all others had stored before its first start. */
     private final Map<MemberId, Set<Position>> skippedBeforeStart = new HashMap<>();
 
@@ -217,7 +220,7 @@ final class FaultyBuilds implements Upgrades {
                 hang(node, process, entry.position());
             }
             failed.add(entry.position());
-            excuseSequenceNumber(node, operation, entry.position());
+            excuseSequenceNumber(log, node, operation, entry.position());
             throw new FaultyCall("a mistake in operation " + operation, end);
         }
         passedMicros = mistakeOf(operation) == Mistake.NONE ? passedMicros : log.nowMicros();
@@ -286,27 +289,42 @@ final class FaultyBuilds implements Upgrades {
     private boolean isUnprotected(SimulatedNode node, Position position) {
         Membership members = log.recorder().historyAsOf(position.slot() - 1).current();
         boolean isMember = members.isVoter(node.member()) || members.learners().contains(node.id());
-        boolean isAsked = isMember && !node.isDamaged() && !forced.contains(position);
+        boolean isOfMember = isMember
+                || (members.voters().stream().anyMatch(voter -> voter.node().equals(node.id()))
+                        && node.process().isAttendanceKnown());
+        boolean isAsked = isOfMember && !node.isDamaged() && !isCoveredByForce(position);
         return !isAsked && !skippedBeforeStart.get(node.member()).contains(position);
+    }
+
+    /** A force also covers the later commands that were in the log at its decision. */
+    private boolean isCoveredByForce(Position position) {
+        return forced.stream()
+                .anyMatch(each -> each.equals(position)
+                        || (each.compareTo(position) < 0
+                                && position.slot() < decidedBy.getOrDefault(each, Long.MAX_VALUE)));
     }
 
     /** Prepares a property for a state that goes back, or that skips slots which were recorded before a failure. */
     @Override
     public void beforeRestore(SimulatedNode node) {
-        observe(AppliesInOrder.class, new TraceEvent.Restored(log.nowMicros(), node.id(), 0, 0, 0));
+        observe(log, AppliesInOrder.class, new TraceEvent.Restored(log.nowMicros(), node.id(), 0, 0, 0));
     }
 
     /** Prepares a property for a sequence number without an effect. */
-    private void excuseSequenceNumber(SimulatedNode node, long operation, Position position) {
-        observe(SessionsInOrder.class, new TraceEvent.Executed(log.nowMicros(), node.id(), 0, operation, position, 0));
+    static void excuseSequenceNumber(SimulatedCluster log, SimulatedNode node, long operation, Position position) {
+        observe(
+                log,
+                SessionsInOrder.class,
+                new TraceEvent.Executed(log.nowMicros(), node.id(), 0, operation, position, 0));
     }
 
-    private void observe(Class<? extends Property> type, TraceEvent event) {
+    private static void observe(SimulatedCluster log, Class<? extends Property> type, TraceEvent event) {
         log.recorder().judges().properties().stream().filter(type::isInstance).forEach(each -> each.observe(event));
     }
 
     @Override
     public void onSkipped(SimulatedNode node, Skip skip) {
+        decidedBy.putIfAbsent(skip.position(), node.process().status().replica().knownChosen());
         SKIPS.add(skipped.containsKey(skip.position()) ? 0 : 1);
         skipped.computeIfAbsent(skip.position(), position -> new HashSet<>()).add(node.member());
         if (hasEnded() && node.isDamaged() && log.config().has(FaultClass.DAMAGED_SNAPSHOTS)) {
@@ -370,7 +388,7 @@ final class FaultyBuilds implements Upgrades {
 
     private void repair(SimulatedNode node, SimulatedProcess process, FailureView view) {
         Position position = view.failure().position();
-        boolean throwsAgain = forced.contains(position)
+        boolean throwsAgain = isCoveredByForce(position)
                 || (log.history().current().isVoter(node.member()) && isUnprotected(node, position));
         boolean mustForce = hasEnded() && throwsAgain && !applied.contains(position);
         if (hasEnded() && skipped.containsKey(position)) {
@@ -395,7 +413,7 @@ final class FaultyBuilds implements Upgrades {
         }
     }
 
-    /** The refusal's advice for a voter that cannot promise. Waiting members cannot copy their stores for it. */
+    /** The refusal's advice for a voter that has lost its state while it was in. Waiting members cannot copy their stores for it. */
     private void stopVotersWithoutState() {
         for (SimulatedNode node : log.nodes()) {
             SimulatedProcess process = node.process();
@@ -413,6 +431,8 @@ final class FaultyBuilds implements Upgrades {
     private void restart(SimulatedNode node, SimulatedProcess process) {
         if (node.isReplica()) {
             process.fail("the operator deploys another build", true);
+        } else if (random.nextInt(3) == 0) {
+            node.leaveAndClose(node::start);
         } else {
             node.crash(random.nextBoolean());
             node.start();

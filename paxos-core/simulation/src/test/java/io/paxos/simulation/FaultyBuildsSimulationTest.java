@@ -36,6 +36,14 @@ class FaultyBuildsSimulationTest {
         assertGoodWithSkips("upgrade-mistakes", SimulationOptions.DEFAULT, 24);
     }
 
+    @Test
+    void noMinorityStopsTheGoodCommands() {
+        for (long seed = 1; seed <= 24; seed++) {
+            TestRuns.ofKind("minority", TestRuns.MINORITY).run(seed).assertGood();
+        }
+        assertTrue(MinorityDown.SKIPS.sum() > 0, "no run has skipped a command");
+    }
+
     /** In this run, n2 restarts at a failed command, and is removed before it can announce its retry. */
     @Test
     void aNodeThatIsRemovedWhileItWaitsAnswersItsCallersAtOnce() {

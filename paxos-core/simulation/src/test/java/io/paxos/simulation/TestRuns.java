@@ -102,6 +102,14 @@ public final class TestRuns {
                     .withDrawn(FaultClass.WIPED_DIRECTORY)
                     .withDrawn(FaultClass.RESTORES));
 
+    /** For {@link MinorityDown}: a short run with few faults, so that most of its time goes to the scene. */
+    public static final SimulationOptions MINORITY = SimulationOptions.DEFAULT
+            .withLoad(20, 1_000)
+            .withFaults(FaultPlan.only(FaultClass.SNAPSHOTS)
+                    .withDrawn(FaultClass.STORES_ON_DISK)
+                    .withDrawn(FaultClass.WITNESS)
+                    .withDrawn(FaultClass.WIPED_DIRECTORY));
+
     /** Small clusters without random faults, in which a node misses a snapshot or a part of the log. */
     public static final SimulationOptions LONG_CATCH_UP = SimulationOptions.DEFAULT
             .withNodes(3, 3)
@@ -138,6 +146,7 @@ public final class TestRuns {
             case "transactions" -> plain.withTransactions();
             case "time-mistakes" -> FaultyBuilds.ofOneLog(plain.withCommitTime());
             case "mistakes" -> FaultyBuilds.ofOneLog(plain);
+            case "minority" -> MinorityDown.addTo(plain);
             case "host-mistakes" -> FaultyBuilds.ofGroups(plain.withSplittingHosts());
             case "transaction-mistakes" -> FaultyBuilds.ofGroups(plain.withTransactions());
             case "upgrades" -> RollingUpgrades.ofOneLog(plain);
@@ -175,8 +184,11 @@ public final class TestRuns {
             case "" -> fallback;
             case "fixed" -> FIXED_MEMBERS;
             case "changing" -> CHANGING_MEMBERS;
+            case "minority" -> MINORITY;
+            case "mistakes" -> MISTAKES;
             default ->
-                throw new IllegalArgumentException("simulation.members: " + members + " is neither fixed nor changing");
+                throw new IllegalArgumentException(
+                        "simulation.members: " + members + " is not fixed, changing, minority or mistakes");
         };
     }
 }

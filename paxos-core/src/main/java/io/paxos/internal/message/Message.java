@@ -902,8 +902,8 @@ public sealed interface Message {
     }
 
     /**
-     * Asks a member that lags for its promise not to try a command at which the sender has failed. Needs frame version
-     * 7.
+     * Asks a member that lags for its promise not to try a command. Only version 0.6 sends it. The receiver ignores it,
+     * so the sender waits until that member has tried the command.
      */
     record FailedAt(Position position) implements Message {}
 

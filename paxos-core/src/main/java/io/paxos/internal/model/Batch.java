@@ -5,6 +5,7 @@ import io.paxos.internal.base.AllowedRange;
 import io.paxos.model.SessionId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -204,8 +205,32 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
         return value.length() < HEADER_BYTES ? 0 : value.buffer().getInt(HEADER_BYTES - Integer.BYTES);
     }
 
+    /**
+     * Returns the {@code NO_OP} commands of an encoded batch, without decoding the others.
+     *
+     * @throws CorruptValueException if a command is cut off
+     */
+    public static List<Command> noOpsOf(Value value) {
+        List<Command> noOps = List.of();
+        ByteBuffer in = ByteBuffer.wrap(value.bytes());
+        int offset = HEADER_BYTES;
+        for (int left = commandCountOf(value); left > 0; left--) {
+            int payloadBytesMax = in.limit() - offset - Command.OVERHEAD_BYTES;
+            int length = payloadBytesMax < 0 ? -1 : in.getInt(offset + Command.OVERHEAD_BYTES - Integer.BYTES);
+            if (length < 0 || length > payloadBytesMax) {
+                throw new CorruptValueException("batch: the command at byte " + offset + " is cut off");
+            }
+            if (in.get(offset) == Command.Kind.NO_OP.code()) {
+                noOps = noOps.isEmpty() ? new ArrayList<>(1) : noOps;
+                noOps.add(decodeCommand(in.position(offset)));
+            }
+            offset += Command.OVERHEAD_BYTES + length;
+        }
+        return noOps;
+    }
+
     /** Returns the feature level of an encoded batch without decoding it. */
-    static int featureLevelOf(Value value) {
+    public static int featureLevelOf(Value value) {
         requireHeader(value);
         byte[] bytes = value.bytes();
         return Byte.toUnsignedInt(bytes[FEATURE_LEVEL_OFFSET]) << 8

@@ -56,7 +56,9 @@ public final class EpochList {
     /** Returns the list after the next slot. That is this object, unless the slot begins an epoch. */
     public EpochList after(long slot, Batch batch) {
         Command first = batch.commands().getFirst();
-        long kind = batch.commands().size() == 1 && first.kind() == Command.Kind.NO_OP ? OF_NO_OPS : 0;
+        // A no-op with a payload is a notice. Those are frequent, and would soon displace all epochs.
+        boolean isNoOp = first.kind() == Command.Kind.NO_OP && first.payload().length == 0;
+        long kind = batch.commands().size() == 1 && isNoOp ? OF_NO_OPS : 0;
         Command opening = openingOfNodeIn(batch);
         long previous = isEmpty() ? 0 : marks[marks.length - 1];
         if (slot <= lastFirstSlot() || (!isEmpty() && opening == null && (previous & OF_NO_OPS) == kind)) {

@@ -59,6 +59,7 @@ final class Ledger {
         all.addAll(MembershipMutants.all());
         all.addAll(SkipMutants.all());
         all.addAll(RecoveryMutants.all());
+        all.addAll(AttendanceMutants.all());
         all.addAll(SwitchMutants.all());
         all.addAll(JsonMutants.all());
         return all;

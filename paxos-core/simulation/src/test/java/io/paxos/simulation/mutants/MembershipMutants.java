@@ -238,7 +238,7 @@ final class MembershipMutants {
                         .in("SegmentedJournal", "return storeHistory(updated.history());", "return true;")
                         .inRunsWithChanges(),
                 Mutant.of("hidden-change-ignored", "M1", "a node leads although damaged slots hide a change")
-                        .in("UncertainVoters", "feed.applied() < feed.knownChosen()", "false")
+                        .in("UncertainVoters", "!feed.isExhausted()", "false")
                         .caughtBy(
                                 "UncertainVotersTest"
                                         + "#aNodeWhoseDamagedSlotsHideAChangeChoosesNothingWithTheFoundingVoters",

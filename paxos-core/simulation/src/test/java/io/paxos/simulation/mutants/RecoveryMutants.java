@@ -15,10 +15,10 @@ final class RecoveryMutants {
     static List<Mutant> all() {
         return List.of(
                 Mutant.of("silent-learner-ignored", "C1", "a skip removes a write that a learner has acknowledged")
-                        .in("Incident", "kindsOf(learner).isEmpty() && !isKnownToRun(learner)", "floor < 0")
+                        .in("Incident", "kindsOf(learner).isEmpty() && !isKnownToRun(learner)", "failure.slot() < 0")
                         .caughtBy(RULES + "aSilentLearnerNeedsForce", SCRIPTED),
                 Mutant.of("replaying-learner-ignored", "C1", "a learner's failure in a replay counts as new")
-                        .in("Incident", "kindsOf(learner).contains(FAILED_IN_REPLAY)", "floor < 0")
+                        .in("Incident", "kindsOf(learner).contains(FAILED_IN_REPLAY)", "failure.slot() < 0")
                         .caughtBy(RULES + "aLearnerThatHasFailedInAReplayNeedsForce", SCRIPTED),
                 Mutant.of("series-takes-risks", "C1", "a series skips a command although a voter is silent")
                         .in(
@@ -64,9 +64,6 @@ final class RecoveryMutants {
                 Mutant.of("promise-broken", "C1", "a member applies a command that it has promised to leave")
                         .in("FailureMemory", "if (store.hasPromised(position)) {", "if (position == null) {")
                         .caughtBy("FailureKeeperTest#aPromisedCommandIsNotCalledAlsoAfterARestart", SCRIPTED),
-                Mutant.of("promise-too-late", "C1", "a member promises to leave a command that it has applied")
-                        .in("FailureMemory", "&& slot > log.state().stateSlot()", "")
-                        .caughtBy("FailureKeeperTest#aCommandThatIsAppliedGetsNoPromise", SCRIPTED),
                 Mutant.of("promise-ends-unread", "C1", "a member tries a command although the others have skipped it")
                         .in(
                                 "FailureRecovery",
@@ -76,12 +73,6 @@ final class RecoveryMutants {
                                 "BrokenStateMachinesTest"
                                         + "#aMemberThatHasPromisedDoesNotTakeAVoterThatHasSkippedForOneThatHasApplied",
                                 SCRIPTED),
-                Mutant.of("promise-counts-as-new", "C1", "a replaying member vouches for a command that it has applied")
-                        .in("FailureMemory", "return isNew(call) ?", "return slot > 0 ?")
-                        .caughtBy("FailureKeeperTest#aMemberThatReplaysItsLogCannotVouchForTheCommand", SCRIPTED),
-                Mutant.of("promise-for-message", "C1", "a member promises to leave a call that it cannot intercept")
-                        .in("Incident", "failure.call().kind() != FailedCall.Kind.COMMAND", "floor < 0")
-                        .caughtBy(RULES + "noMemberIsAskedForItsPromiseAboutAMessage", SCRIPTED),
                 Mutant.of("part-counts-as-undone", "C1", "a transaction's part is resumed like an ordinary command")
                         .in("CurrentSlot", "isUndone && kind == FailedCall.Kind.COMMAND", "isUndone")
                         .caughtBy("LockedPartTest#aPartThatThrowsNeverCountsAsUndone", SCRIPTED),

@@ -90,7 +90,10 @@ final class SkipMutants {
                                 "FailedCommandTest#aRestartedVoterLeavesTheCommandAloneUntilItHasALeader",
                                 "the corrected build must start just before a skip that it cannot see"),
                 Mutant.of("silent-voter-ignored", "C1", "a skip does not wait for a voter that is down")
-                        .in("Incident", "!hasFailed(voter) && !answers(voter)", "!hasFailed(voter) && floor < 0")
+                        .in(
+                                "Incident",
+                                "!hasFailed(voter) && !isKnownToRun(voter.node())",
+                                "!hasFailed(voter) && failure.slot() < 0")
                         .caughtBy(RULES + "aRetryWithdrawsAFailureAlsoIfALateCopyOfThatFollows", SCRIPTED),
                 Mutant.of(
                                 "replay-counts-as-new",
@@ -157,7 +160,7 @@ final class SkipMutants {
                         .in("SkipProposer", "boolean isAllowed = obstacles.isEmpty() && (", "boolean isAllowed = (")
                         .caughtBy(RULES + "aVoterThatHasAppliedTheCommandIsRememberedWhenItStops", SCRIPTED),
                 Mutant.of("acknowledged-is-skipped", "C1", "a command is skipped although its sender has the result")
-                        .in("Incident", "log.showsResultOf(failure)", "floor < 0")
+                        .in("Incident", "log.showsResultOf(failure)", "failure.slot() < 0")
                         .caughtBy(RULES + "aCommandWhoseResultTheSenderHasReceivedIsNeverSkipped", SCRIPTED),
                 Mutant.of("former-voter-ignored", "C1", "a skip ignores a voter that was removed since")
                         .in("Incident", "Stream.of(members, membersAtCall)", "Stream.of(members)")

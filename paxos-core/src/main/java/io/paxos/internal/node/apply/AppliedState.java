@@ -8,6 +8,7 @@ import io.paxos.internal.model.EpochList;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.store.ResultBatches;
+import io.paxos.internal.node.failure.Attendance;
 import io.paxos.internal.node.time.CommitClock;
 import io.paxos.internal.session.SessionCensus;
 import io.paxos.model.SessionId;
@@ -58,15 +59,15 @@ public final class AppliedState {
         shared.observe(tables.commitMicros);
     }
 
-    /** Keeps and reports no epochs, on a witness or on all replicas of a simulated log. Call it before any slot. */
-    public void omitEpochs() {
+    /** Keeps and reports no epochs, on a witness. Call it before any slot. */
+    void omitEpochs() {
         keepsEpochs = false;
         publishedEpochs = EpochList.UNKNOWN;
     }
 
     // ---- slots -------------------------------------------------------------------------------------------------
 
-    /** Advances the formats and the times to those of a slot, before its commands run. */
+    /** Advances the formats, the attendance and the times to those of a slot, before its commands run. */
     void beginSlot(Proposal proposal, Batch batch) {
         if (batch.featureLevel() == Batch.NEW_FORMATS_LEVEL && !tables.usesNewFormats) {
             tables.usesNewFormats = true;
@@ -84,6 +85,7 @@ public final class AppliedState {
             changedMicros = mayChangeState(batch.commands().get(i).kind()) ? tables.commitMicros : changedMicros;
         }
         if (!isInOldLog) {
+            tables.attendance = tables.attendance.in(batch.commands(), batch.featureLevel());
             clock.observe(tables.commitMicros); // No result may leave this process before it has seen the time.
         }
     }
@@ -213,6 +215,11 @@ public final class AppliedState {
     /** Returns the epochs, which cover the slot of each earlier result and answer. Any thread may call this. */
     public EpochList epochs() {
         return publishedEpochs;
+    }
+
+    /** Returns the attendance in the slot that has begun last. */
+    public Attendance attendance() {
+        return tables.attendance;
     }
 
     public @Nullable MembershipHistory history() {

@@ -113,9 +113,6 @@ public sealed interface ApplyTask {
     /** Ends a short pause at this call, which has lasted too long. The replica then waits like any failed one. */
     record EndPause(Skip call) implements Recovery {}
 
-    /** Promises not to try a call that the replica has not reached yet, if it can. */
-    record Promise(Skip call) implements Recovery {}
-
     /** Continues the failed slot at a call that has changed nothing. That call is now skipped, or may be made. */
     record Resume() implements Recovery {}
 

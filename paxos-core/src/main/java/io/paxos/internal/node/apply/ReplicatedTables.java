@@ -8,6 +8,7 @@ import io.paxos.internal.model.Command;
 import io.paxos.internal.model.EpochList;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
+import io.paxos.internal.node.failure.Attendance;
 import io.paxos.internal.node.failure.MissedSkipException;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.session.SessionTable;
@@ -54,6 +55,9 @@ public final class ReplicatedTables {
     /** Empty until the switch. A restored log and the child of a split begin their own list. */
     EpochList epochs = EpochList.EMPTY;
 
+    /** A restored log and the child of a split begin with all directories in. */
+    Attendance attendance = Attendance.ALL_IN;
+
     /** The calls that this state leaves out, although the slots that decide that are still to come. */
     final List<Skip> unconfirmedSkips = new ArrayList<>(0);
 
@@ -81,6 +85,7 @@ public final class ReplicatedTables {
         int agreedRelease = ReleaseCodec.readSection(sections);
         boolean usesNewFormats = FormatSection.read(sections);
         EpochList epochs = EpochSection.read(sections);
+        Attendance attendance = Attendance.readSection(sections);
         List<Skip> unconfirmedSkips = SkipCodec.readSection(sections);
         byte[] rest =
                 sections.position() == 0 ? encoded : Arrays.copyOfRange(encoded, sections.position(), encoded.length);
@@ -90,6 +95,7 @@ public final class ReplicatedTables {
         tables.agreedRelease = agreedRelease;
         tables.usesNewFormats = usesNewFormats;
         tables.epochs = epochs;
+        tables.attendance = attendance;
         tables.unconfirmedSkips.addAll(unconfirmedSkips);
         tables.members = withMembers ? MemberTableCodec.read(rest) : null;
         return tables;
@@ -137,6 +143,7 @@ public final class ReplicatedTables {
         ReleaseCodec.writeSection(agreedRelease, out);
         FormatSection.write(usesNewFormats, out);
         EpochSection.write(epochs, out);
+        attendance.writeSection(out);
         SkipCodec.writeSection(unconfirmedSkips, out);
         if (members != null) {
             MemberTableCodec.write(members, out);

@@ -8,6 +8,7 @@ import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.apply.store.ResultBatches;
 import io.paxos.internal.node.apply.store.StoreBase;
 import io.paxos.internal.node.apply.store.StoredHashes;
+import io.paxos.internal.node.failure.Attendance;
 import io.paxos.internal.snapshot.SnapshotMeta;
 import io.paxos.model.SessionId;
 import java.io.DataInput;
@@ -183,6 +184,7 @@ public final class StateSnapshots {
         state.enterOldLog();
         state.load(encoded.length == 0 ? ReplicatedTables.reset(rules) : decodeTables(encoded, false), timeMillis);
         state.tables().epochs = EpochList.EMPTY;
+        state.tables().attendance = Attendance.ALL_IN;
     }
 
     void continueAfter(long slot, long snapshotChain) {
@@ -215,6 +217,7 @@ public final class StateSnapshots {
                 snapshotBytes,
                 state.tables().members,
                 state.hasSession(ownSession),
-                state.tables().commitMicros);
+                state.tables().commitMicros,
+                state.attendance());
     }
 }

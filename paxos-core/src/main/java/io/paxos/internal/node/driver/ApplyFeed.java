@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * node would never be ready. So if several reads near the end of the log do not suffice, the feed keeps the newest
  * slots in memory.
  *
- * <p>A slot that fits also waits for its {@link Gate}, and so do all later ones.
+ * <p>A slot that fits also waits for its {@link Gate}, and so do all later ones. A slot that the {@link Barrier} stops
+ * is dropped.
  */
 public final class ApplyFeed {
 
@@ -35,6 +36,24 @@ public final class ApplyFeed {
         boolean tryPass(Proposal next);
     }
 
+    /** Decides from the log itself how far it may be applied. */
+    public interface Barrier {
+        Barrier NONE = new Barrier() {};
+
+        /** Sees consecutive slots before they are fed. It may have seen them before, or lack earlier ones. */
+        default void read(List<Proposal> slots) {}
+
+        /** Returns the last slot that {@link #read} has seen in order. */
+        default long lastSlot() {
+            return 0;
+        }
+
+        /** Returns the first slot that must not be fed, of those read. Returns {@code Long.MAX_VALUE} for none. */
+        default long firstBarredSlot() {
+            return Long.MAX_VALUE;
+        }
+    }
+
     /** After this many consecutive reads up to the last chosen slot, the feed keeps a {@link #tail}. */
     static final int READS_AT_END_MAX = 16;
 
@@ -43,6 +62,7 @@ public final class ApplyFeed {
     private final int pageSlotsMax;
 
     private Gate gate = next -> true;
+    private Barrier barrier = Barrier.NONE;
 
     /** The slots from {@link #next} on that wait for the gate. */
     private final ArrayDeque<Proposal> waiting = new ArrayDeque<>(0);
@@ -89,12 +109,18 @@ public final class ApplyFeed {
         gate = forEachSlot;
     }
 
+    /** Call it before the first slot. */
+    public void setBarrier(Barrier ofLog) {
+        barrier = ofLog;
+    }
+
     /**
      * Takes newly chosen slots and returns those to apply at once. The others are later read from the journal.
      *
      * @throws IllegalStateException if the slots do not continue the previous ones
      */
     List<Proposal> onChosen(List<Proposal> chosen) {
+        barrier.read(chosen);
         List<Proposal> toApply = new ArrayList<>(chosen.size());
         for (Proposal proposal : chosen) {
             if (proposal.slot() != knownChosen + 1) {
@@ -103,7 +129,7 @@ public final class ApplyFeed {
             }
             knownChosen++;
             chosenBytes += proposal.value().length();
-            if (proposal.slot() == nextMissing() && !reading && !suspended && !held && hasCapacityFor(proposal)) {
+            if (proposal.slot() == nextMissing() && !reading && !suspended && !held && mayTake(proposal)) {
                 offer(proposal, toApply);
                 forgetTail();
             } else if (readsAtEnd == READS_AT_END_MAX) {
@@ -126,7 +152,8 @@ public final class ApplyFeed {
         while (!tail.isEmpty() && tail.getFirst().slot() <= nextMissing()) {
             Proposal first = tail.getFirst();
             if (first.slot() == nextMissing()) {
-                if (!hasCapacityFor(first)) {
+                barrier.read(List.of(first));
+                if (!mayTake(first)) {
                     return;
                 }
                 offer(first, toApply);
@@ -143,9 +170,10 @@ public final class ApplyFeed {
         }
     }
 
-    private boolean hasCapacityFor(Proposal proposal) {
+    private boolean mayTake(Proposal proposal) {
         long heldBytes = backlogBytes + waitingBytes;
-        return heldBytes == 0 || heldBytes + proposal.value().length() <= backlogBytesMax;
+        boolean fits = heldBytes == 0 || heldBytes + proposal.value().length() <= backlogBytesMax;
+        return fits && proposal.slot() < barrier.firstBarredSlot();
     }
 
     private long nextMissing() {
@@ -189,14 +217,14 @@ public final class ApplyFeed {
         if (reading
                 || suspended
                 || held
-                || next > knownChosen
+                || next > lastAllowedSlot()
                 || !waiting.isEmpty()
                 || backlogBytes > backlogBytesMax / 2
                 || nowMillis < readAgainAtMillis) {
             return null;
         }
         reading = true;
-        long last = Math.min(knownChosen, next + pageSlotsMax - 1);
+        long last = Math.min(lastAllowedSlot(), next + pageSlotsMax - 1);
         if (last == knownChosen) {
             readsAtEnd = Math.min(readsAtEnd + 1, READS_AT_END_MAX);
         } else {
@@ -215,8 +243,12 @@ public final class ApplyFeed {
             return List.of();
         }
         this.readAgainAtMillis = page.isEmpty() ? readAgainAtMillis : Long.MIN_VALUE;
+        barrier.read(page);
         List<Proposal> toApply = new ArrayList<>(page.size());
         for (Proposal proposal : page) {
+            if (proposal.slot() >= barrier.firstBarredSlot()) {
+                break;
+            }
             if (proposal.slot() != nextMissing() || proposal.slot() > knownChosen) {
                 throw new IllegalStateException("the journal returned slot " + proposal.slot() + " where slot " + next
                         + " was wanted, with " + knownChosen + " known chosen");
@@ -304,6 +336,15 @@ public final class ApplyFeed {
     /** Returns the commit index, with the size of all values that were chosen during this run. */
     public SlotSizes.LogEnd logEnd() {
         return new SlotSizes.LogEnd(knownChosen, chosenBytes);
+    }
+
+    private long lastAllowedSlot() {
+        return Math.min(knownChosen, barrier.firstBarredSlot() - 1);
+    }
+
+    /** Returns whether the known-chosen log offers the state machine nothing more. */
+    public boolean isExhausted() {
+        return applied >= knownChosen || (applied >= lastAllowedSlot() && barrier.lastSlot() >= knownChosen);
     }
 
     /** Whether all known-chosen slots have been fed, or wait for the gate. */

@@ -5,6 +5,7 @@ import io.paxos.internal.message.Message;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
+import io.paxos.internal.node.driver.failure.OwnAttendance;
 import io.paxos.internal.node.driver.read.LogReads;
 import io.paxos.internal.node.driver.state.SnapshotCoordinator;
 import io.paxos.internal.node.driver.state.StateComparison;
@@ -33,6 +34,7 @@ final class ChosenValueDispatcher {
     private final LogReads logReads;
     private final LostSlotProbe lostSlot;
     private final FailureRecovery failures;
+    private final OwnAttendance attendance;
     private final StateComparison comparison;
     private final long retryMillis;
     private final int pageSlotsMax;
@@ -57,6 +59,7 @@ final class ChosenValueDispatcher {
             LogReads logReads,
             LostSlotProbe lostSlot,
             FailureRecovery failures,
+            OwnAttendance attendance,
             StateComparison comparison) {
         this.replica = replica;
         this.clock = clock;
@@ -68,6 +71,7 @@ final class ChosenValueDispatcher {
         this.logReads = logReads;
         this.lostSlot = lostSlot;
         this.failures = failures;
+        this.attendance = attendance;
         this.comparison = comparison;
         this.retryMillis = options.timing().heartbeatMillis();
         this.pageSlotsMax = options.limits().pageSlotsMax();
@@ -119,9 +123,10 @@ final class ChosenValueDispatcher {
         begin(logReads.nextRead(lastReadId + 1));
     }
 
-    /** Reads the next page that the way past a failed command needs. */
+    /** Reads ahead of the state machine, to learn which commands are skipped. */
     void readForRecovery() {
         begin(failures.nextRead(lastReadId + 1));
+        begin(attendance.nextRead(lastReadId + 1));
     }
 
     /** Reads a lost slot again, if a read error may have been temporary. */
@@ -174,6 +179,7 @@ final class ChosenValueDispatcher {
         logReads.onPageRead(read, chosen);
         lostSlot.onPageRead(read, chosen);
         failures.onPageRead(read, chosen);
+        attendance.onPageRead(read, chosen);
         Notice.CatchUpRead request = catchUpReads.remove(read.id());
         if (request != null && failures.skips().mayReceive(request.to(), chosen)) {
             long first = request.slots().first();

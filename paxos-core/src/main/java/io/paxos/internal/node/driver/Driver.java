@@ -28,7 +28,9 @@ import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.command.OutcomeQueries;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
 import io.paxos.internal.node.driver.command.SubmittedCommand;
+import io.paxos.internal.node.driver.failure.AbsentMembers;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
+import io.paxos.internal.node.driver.failure.OwnAttendance;
 import io.paxos.internal.node.driver.member.AutoJoin;
 import io.paxos.internal.node.driver.member.ChangeOutcome;
 import io.paxos.internal.node.driver.member.FormatSwitch;
@@ -122,6 +124,8 @@ public final class Driver {
     private final ChosenValueDispatcher chosenDispatcher;
     private final MemberDuties duties;
     private final FailureRecovery failures;
+    private final OwnAttendance attendance;
+    private final AbsentMembers absences;
     private final MessageRouter messages;
     private final AppliedProgress progress;
     private final TickPort tickPort;
@@ -263,6 +267,21 @@ public final class Driver {
                 duties,
                 boot,
                 snapshots.saver()::floor);
+        this.attendance = new OwnAttendance(
+                self, boot, restored, replica, core, clock, leaderMonitor, feed, ports, options, duties, failures);
+        this.absences = new AbsentMembers(
+                self,
+                replica,
+                core,
+                clock,
+                leaderMonitor,
+                feed,
+                ports,
+                timing,
+                duties,
+                attendance,
+                () -> tickPort().view());
+        commandFeeder.runBeforeCommands(absences::beforeCommands);
         duties.service().connect(failures::isActive, load::isLoading, standing::isWithheld);
         this.chosenDispatcher = new ChosenValueDispatcher(
                 replica,
@@ -276,6 +295,7 @@ public final class Driver {
                 logReads,
                 lostSlot,
                 failures,
+                attendance,
                 comparison);
         this.messages = new MessageRouter(
                 core,
@@ -292,7 +312,8 @@ public final class Driver {
                 divergenceDetector,
                 comparison,
                 duties,
-                failures);
+                failures,
+                absences);
         this.progress = new AppliedProgress(
                 replica, core, clock, feed, brief, session, snapshots, log, load, duties, divergenceDetector);
         this.tickPort = new TickPort(
@@ -391,7 +412,11 @@ public final class Driver {
             core.stepAndDrain(new Event.TimeIsNow(clock.coreMillis()));
         }
         runDuties();
-        boolean isSteady = duties.followsLog() && reads.isEmpty() && logReads.isEmpty() && !failures.hasWork();
+        boolean isSteady = duties.followsLog()
+                && reads.isEmpty()
+                && logReads.isEmpty()
+                && !failures.hasWork()
+                && !attendance.hasWork();
         brief.afterFullIteration(isSteady, tickPort.isCrowded(), clock.iterationMillis());
         return true;
     }
@@ -413,6 +438,7 @@ public final class Driver {
         if (!core.isStopped()) {
             duties.endIteration(tickPort.isCrowded());
             failures.endIteration();
+            attendance.endIteration();
         }
         commandFeeder.endIteration();
         if (!core.isStopped()) {
@@ -478,7 +504,8 @@ public final class Driver {
         if (leaderMonitor.isSelfLeading() && duties.members().isOnlyVoterOf(feed.knownChosen() + 1)) {
             leaderMonitor.onLeadingAlone(feed.knownChosen());
         }
-        load.update(clock.coreMillis(), feed.applied(), session.isOpen(), duties.canCatchUp());
+        long loadedSlot = feed.isExhausted() ? feed.knownChosen() : feed.applied(); // Only a leader lifts a barrier.
+        load.update(clock.coreMillis(), loadedSlot, session.isOpen(), duties.canCatchUp());
         reads.setLoading(load.isLoading());
         reads.endIteration(
                 clock.iterationMillis(),
@@ -497,6 +524,7 @@ public final class Driver {
     private boolean hasUrgentWork() {
         return standing.reasonToStop() != null
                 || failures.hasWork()
+                || attendance.hasWork()
                 || !reads.isEmpty()
                 || feed.firstWaiting() != null
                 || !outcomeQueries.isEmpty()
@@ -543,6 +571,7 @@ public final class Driver {
     public void onPeerEnded(Introduction process) {
         if (process.boot() >= filter.bootOf(process.self())) {
             core.stepAndDrain(new Event.PeerEnded(process.self().node()));
+            absences.onPeerChanged();
         }
     }
 
@@ -625,6 +654,11 @@ public final class Driver {
     /** Gives up the lease of a local reader permanently. */
     public void onClosing() {
         core.stepAndDrain(new Event.Closing());
+    }
+
+    /** Use the result only within an iteration. */
+    public OwnAttendance attendance() {
+        return attendance;
     }
 
     /** Reports that the log has postponed a command for a lock. */
@@ -833,6 +867,7 @@ public final class Driver {
         timeline.onRestored(report.restored().commitMicros());
         progress.onSnapshotInstalled(report);
         comparison.onRestored(report.restored().slot());
+        attendance.onSnapshotInstalled(report.restored());
         failures.onSnapshotInstalled(report.restored().slot());
     }
 

@@ -5,6 +5,7 @@ import io.paxos.internal.message.Message.Heartbeat;
 import io.paxos.internal.node.driver.read.StalenessTracker;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
 
 /**
  * Tracks the current leader, the regularity of its heartbeats, and the staleness of the local state.
@@ -21,6 +22,8 @@ public final class LeaderMonitor {
     private boolean known;
     private boolean electedHere;
     private boolean leadsHere;
+    private long changedMillis;
+    private NodeId lastOtherLeader = NodeId.NONE;
     private long skippedTickMillis = Long.MIN_VALUE;
 
     /** @param heartbeatMillis how often a leader sends a heartbeat */
@@ -34,6 +37,8 @@ public final class LeaderMonitor {
         known = !changed.leader().isNone();
         electedHere = changed.leader().owner().equals(self);
         leadsHere = electedHere && changed.leadsHere();
+        changedMillis = clock.coreMillis();
+        lastOtherLeader = known && !electedHere ? changed.leader().owner().node() : lastOtherLeader;
         gaps.onLeaderChanged(changed.leader(), clock.iterationMillis());
     }
 
@@ -71,6 +76,16 @@ public final class LeaderMonitor {
 
     public boolean isKnown() {
         return known;
+    }
+
+    /** Returns the core's time at the last change of the leader. */
+    public long changedMillis() {
+        return changedMillis;
+    }
+
+    /** Returns the last node that this process has followed, or {@code NONE}. */
+    public NodeId lastOtherLeader() {
+        return lastOtherLeader;
     }
 
     /** Whether this node is the leader, even if it takes no commands. */

@@ -8,6 +8,7 @@ import io.paxos.internal.message.Message.SnapshotRequest;
 import io.paxos.internal.message.Message.StateHashes;
 import io.paxos.internal.message.MessageFrame;
 import io.paxos.internal.node.driver.command.CommandFeeder;
+import io.paxos.internal.node.driver.failure.AbsentMembers;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.driver.state.DivergenceDetector;
@@ -32,6 +33,7 @@ final class MessageRouter {
     private final StateComparison comparison;
     private final MemberDuties duties;
     private final FailureRecovery failures;
+    private final AbsentMembers absences;
     final BacklogMonitor backlogs;
 
     MessageRouter(
@@ -49,7 +51,8 @@ final class MessageRouter {
             DivergenceDetector divergenceDetector,
             StateComparison comparison,
             MemberDuties duties,
-            FailureRecovery failures) {
+            FailureRecovery failures,
+            AbsentMembers absences) {
         this.core = core;
         this.time = time;
         this.filter = filter;
@@ -62,6 +65,7 @@ final class MessageRouter {
         this.comparison = comparison;
         this.duties = duties;
         this.failures = failures;
+        this.absences = absences;
         this.backlogs = new BacklogMonitor(clock, outbox, ports, timing, this::onBacklog, this::onCongestion);
     }
 
@@ -78,12 +82,14 @@ final class MessageRouter {
                 comparison.onPeerStarted(frame.sender(), frame.boot());
                 duties.onPeerStarted(frame.sender().node());
                 failures.skips().onPeerStarted(frame.sender().node());
+                absences.onPeerChanged();
                 if (knownBoot > 0) {
                     duties.autoJoin().onPeerRestarted(frame.sender());
                     core.step(new Event.PeerStarted(frame.sender()));
                 }
             }
             duties.autoJoin().onFrame(frame);
+            absences.onFrame(frame.sender().node());
             route(frame.sender(), frame.message());
         } else if (filter.revealsSecondFounding(frame, outbox.founding())) {
             core.stop(FrameFilter.secondFoundingReason(frame.sender().node()));
@@ -112,9 +118,8 @@ final class MessageRouter {
             comparison.onAnswer(from.node(), withheld.answer(), true);
         } else if (message instanceof Message.StoredSkips stored) {
             failures.skips().onMessage(from.node(), stored);
-        } else if (message instanceof Message.FailedAt request) {
-            failures.promises().onRequest(request);
         } else if (message instanceof Message.Forward forward) {
+            absences.beforeCommands();
             core.stepAndDrain(new Event.MessageArrived(from, time.takeTime(forward)));
         } else if (message instanceof Message.ClockReading reading) {
             time.onReading(from.node(), reading);
@@ -122,6 +127,7 @@ final class MessageRouter {
             backlogs.report(from.node());
             commandFeeder.onOutboundBacklog(from.node());
         } else if (!(message instanceof Message.Beat
+                        || message instanceof Message.FailedAt
                         || (message instanceof Message.Declaration && outbox.founding() != null)
                         || message instanceof Message.Relayed)
                 && !duties.take(from, message)) {

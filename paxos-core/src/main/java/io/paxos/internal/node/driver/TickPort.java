@@ -124,6 +124,10 @@ public final class TickPort {
         return replica.isCanvassing();
     }
 
+    HostView view() {
+        return view;
+    }
+
     /** Returns the other voters that are known to run. */
     Set<NodeId> runningVoters() {
         return view.claims().keySet();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param failure the replica's last failure, until it applies that slot again
  * @param skips the decided skips. A replay needs each before it reaches the slot that decides it
- * @param promises the calls that the replica has promised not to try, before it had reached them
+ * @param promises the calls that a lagging replica of version 0.6 has promised not to try. No new ones are added
  */
 public record FailureFile(@Nullable ApplyFailure failure, List<Skip> skips, List<Skip> promises) {
 

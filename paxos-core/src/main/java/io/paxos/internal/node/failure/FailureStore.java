@@ -83,10 +83,6 @@ public final class FailureStore {
         return promises.find(position, 0) != null;
     }
 
-    public int promiseCount() {
-        return promises.size();
-    }
-
     /** Replaces the failure, or deletes it. A failure also replaces the promise for its call. */
     public void putFailure(@Nullable ApplyFailure next) throws IOException {
         failure = next;
@@ -97,25 +93,14 @@ public final class FailureStore {
     }
 
     /**
-     * Stores the promise to leave a command alone.
-     *
-     * @param appliedSlot the promises up to this slot are obsolete, because a snapshot has passed them
-     */
-    public void putPromise(Skip call, long appliedSlot) throws IOException {
-        promises.trim(appliedSlot);
-        if (promises.add(call)) {
-            write();
-        }
-    }
-
-    /**
      * Adds skips, which replace the promises for their calls.
      *
-     * @param floor the skips up to this slot are obsolete
+     * @param floor the skips and promises up to this slot are obsolete
      * @param endsFailure whether to delete the failure with the same write
      */
     public void putSkips(List<Skip> skips, long floor, boolean endsFailure) throws IOException {
         recent.trim(floor);
+        promises.trim(floor);
         skips.forEach(recent::add);
         skips.forEach(promises::remove);
         failure = endsFailure ? null : failure;

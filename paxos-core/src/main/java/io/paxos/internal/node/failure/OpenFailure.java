@@ -8,10 +8,15 @@ import org.jspecify.annotations.Nullable;
  * A failure at which a replica waits, as the applying thread reports it to the driver.
  *
  * @param members the members at the failed call; null if they are those of the founding
+ * @param attendance that in the slot of the call
  * @param isAutomatic whether the replica proposes the skip by itself
  */
 public record OpenFailure(
-        ApplyFailure failure, Cause cause, @Nullable MembershipHistory members, boolean isAutomatic) {
+        ApplyFailure failure,
+        Cause cause,
+        @Nullable MembershipHistory members,
+        Attendance attendance,
+        boolean isAutomatic) {
 
     /** Why the replica has not passed the call. */
     public enum Cause {
@@ -27,7 +32,7 @@ public record OpenFailure(
         UNDONE_OVER_LIMIT,
         /** The replica has not made the call, because earlier processes have ended in it. */
         ENDED,
-        /** The replica has not made the call, because it has promised that while it lagged. */
+        /** The replica has not made the call, because its directory holds a promise of version 0.6. */
         PROMISED;
 
         /** Returns the cause for a call that has thrown, and may have kept a part of its changes. */

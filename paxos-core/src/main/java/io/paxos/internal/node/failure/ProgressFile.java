@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * questions.
  *
  * <p><b>Which commands can no earlier process have acknowledged?</b> The journal cannot tell, because a node may apply
- * a slot before its own journal has it. So the node writes this file before it reports applied slots. The next process
+ * a slot before its own journal has it. So the node writes this file before it reports applied slots. A later process
  * trusts the record only if it is the last one that was written: after an orderly close, or if the operating system has
  * kept its {@linkplain Storage#cacheId cache}. Without such an id, the node writes the file only now and then.
  *
@@ -100,10 +100,10 @@ public final class ProgressFile {
     }
 
     private void continueAfter(@Nullable ProgressRecord last, long stateSlot) {
-        boolean isPrevious = last != null && last.boot() == boot - 1;
-        boolean wasClosed = last != null && isPrevious && last.state() == State.CLOSED;
+        boolean wasClosed = last != null && last.boot() == boot - 1 && last.state() == State.CLOSED;
         cacheId = findCacheId();
-        if (last != null && (wasClosed || (isPrevious && cacheId != 0 && last.cacheId() == cacheId))) {
+        // The cache loses no write. So a process between that of the record and this one has ended during its start.
+        if (last != null && (wasClosed || (last.boot() < boot && cacheId != 0 && last.cacheId() == cacheId))) {
             firstUnapplied = last.firstUnapplied();
         }
         recordedSlot = last == null ? stateSlot : Math.max(stateSlot, last.slot());
@@ -112,7 +112,7 @@ public final class ProgressFile {
             lastEnd = last == null ? null : last.call();
             hasEndedTwice = last != null && last.state() == State.CALLING_AGAIN;
         }
-        if (cacheId != 0) { // Otherwise a process that ends before its first report would interrupt the chain.
+        if (cacheId != 0 || (last != null && last.cacheId() != 0)) { // No record with an id may outlast this process.
             write(last == null || lastEnd == null ? State.RUNNING : last.state(), lastEnd, false);
         }
     }

@@ -81,24 +81,13 @@ public final class SkipCodec {
     /** Writes nothing for an empty list. */
     public static void writeSection(List<Skip> skips, DataOutput out) throws IOException {
         if (!skips.isEmpty()) {
-            byte[] encoded = encode(skips);
-            out.writeInt(MARKER);
-            out.writeInt(encoded.length);
-            out.write(encoded);
+            TableSection.write(MARKER, encode(skips), out);
         }
     }
 
     /** Reads the section at the buffer's position. Returns an empty list if there is none. */
     public static List<Skip> readSection(ByteBuffer in) throws IOException {
-        if (in.remaining() < 2 * Integer.BYTES || in.getInt(in.position()) != MARKER) {
-            return List.of();
-        }
-        int length = in.position(in.position() + Integer.BYTES).getInt();
-        if (length < 0 || length > in.remaining()) {
-            throw new IOException("the skipped commands claim " + length + " of " + in.remaining() + " bytes");
-        }
-        ByteBuffer section = in.slice().limit(length);
-        in.position(in.position() + length);
-        return decode(section);
+        ByteBuffer section = TableSection.read(MARKER, in);
+        return section == null ? List.of() : decode(section);
     }
 }

@@ -14,6 +14,8 @@
  * promise by another notice, and tries only once that is chosen. A skip counts only in the slot that it names, so its
  * sender has seen every earlier notice. The log therefore orders each retry before or after the skip.
  *
+ * <p>A skip needs no notice from a directory that the {@link io.paxos.internal.node.failure.Attendance} shows as out.
+ *
  * <p>What must never happen: one replica applies a command that another one skips, unless an operator has forced that.
  */
 @NullMarked

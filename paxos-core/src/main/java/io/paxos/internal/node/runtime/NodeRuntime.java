@@ -485,6 +485,9 @@ public final class NodeRuntime {
             avoidLeading();
             new ClosingSnapshot(parts.inbox, parts.shutdown).run();
         }
+        if (!parts.stop.isRequested() && !parts.instruments.isCoreStalled()) {
+            new ClosingAbsence(parts.components, parts.inbox, parts.shutdown).run();
+        }
         parts.stop.close();
         parts.shutdown.awaitCompletion();
     }

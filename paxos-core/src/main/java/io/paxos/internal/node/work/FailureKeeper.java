@@ -9,7 +9,6 @@ import io.paxos.internal.node.apply.LogApplier;
 import io.paxos.internal.node.apply.StateRebuild;
 import io.paxos.internal.node.driver.failure.FailureRecovery;
 import io.paxos.internal.node.failure.FailedCall;
-import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.OpenFailure;
 import io.paxos.internal.node.failure.OpenFailure.Cause;
 import java.io.IOException;
@@ -226,11 +225,6 @@ final class FailureKeeper {
                     isPaused() && learned.skips().stream().anyMatch(current().call()::isSameCall);
             memory.storeSkips(learned.skips(), learned.floor(), endsPause);
             inbox.put(driver -> driver.failures().onSkipsStored(learned.skips(), learned.floor()));
-        } else if (step instanceof ApplyTask.Promise request) {
-            FailureNotice.Kind kind = stage == Stage.REBUILDING ? null : memory.promise(request.call());
-            if (kind != null) {
-                inbox.put(driver -> driver.failures().promises().onPromised(request.call(), kind));
-            }
         } else if (step instanceof ApplyTask.EndPause end) {
             if (isPaused() && current().call().isSameCall(end.call())) {
                 endPause();

@@ -13,7 +13,6 @@ import io.paxos.internal.node.driver.failure.FailureAdvice;
 import io.paxos.internal.node.failure.ApplyFailure;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.FailureFile;
-import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.node.failure.FailureStore;
 import io.paxos.internal.node.failure.OpenFailure;
@@ -31,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * whether a failed call is new, and whether to wait or to stop. Used only by the applying thread.
  */
 final class FailureMemory implements CallGuard {
-
-    /** A promise ends with its skip, so this many are open only if the replica misses most decisions. */
-    private static final int PROMISES_MAX = 1_024;
 
     private static final String ENDED = "earlier processes have hung or ended while they applied the command";
     private static final String PROMISED = "this node has promised not to try the command, at which others have failed";
@@ -149,7 +145,8 @@ final class FailureMemory implements CallGuard {
         if (!failure.isReported()) {
             throw exception.withAdvice(adviceAfterStop(failure, lacksMemory(exception)));
         }
-        return new OpenFailure(failure, cause, log.state().history(), policy.isAutomatic(cause));
+        return new OpenFailure(
+                failure, cause, log.state().history(), log.state().attendance(), policy.isAutomatic(cause));
     }
 
     private boolean waitsAt(ApplyFailedException exception, Skip call) {
@@ -191,24 +188,6 @@ final class FailureMemory implements CallGuard {
         if (!open.cause().wasCalled()) {
             progress.onRetry(open.failure().position());
         }
-    }
-
-    /**
-     * Promises not to try a command that the replica has not reached. Returns the notice that it may then send, or null
-     * if it cannot promise. Must not be called during a rebuild, which has passed later slots before.
-     */
-    FailureNotice.@Nullable Kind promise(Skip call) throws IOException {
-        long slot = call.position().slot();
-        ApplyFailure own = store.failure();
-        boolean isPossible = policy != FailurePolicy.STOP
-                && slot > log.state().stateSlot()
-                && (own == null ? !log.integrity().isInterrupted() : slot > own.slot())
-                && store.promiseCount() < PROMISES_MAX;
-        if (!isPossible || log.skips().contains(call)) {
-            return null;
-        }
-        store.putPromise(call, log.state().stateSlot());
-        return isNew(call) ? FailureNotice.Kind.FAILED : FailureNotice.Kind.FAILED_IN_REPLAY;
     }
 
     /** See {@link FailureStore#putSkips}. */

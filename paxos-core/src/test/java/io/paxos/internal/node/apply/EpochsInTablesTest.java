@@ -16,6 +16,7 @@ import io.paxos.internal.model.EpochList.Match;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.model.Value;
+import io.paxos.internal.node.failure.AttendanceNotice;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -79,6 +80,13 @@ class EpochsInTablesTest {
     void aRewindIntoARunOfNoOpsShowsAtTheEndOfThatRun() {
         assertEquals(Match.DIFFERENT, compare(2, logOf(NO_OP, WRITE), logOf(NO_OP, NO_OP)));
         assertEquals(1, logOf(NO_OP, NO_OP, NO_OP).state().epochs().lastFirstSlot());
+    }
+
+    @Test
+    void aNoticeBeginsNoEpoch() {
+        Command notice = new AttendanceNotice.Passed(1).toCommand();
+
+        assertEquals(2, logOf(NO_OP, WRITE, notice, WRITE).state().epochs().lastFirstSlot());
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.paxos.internal.model.CorruptValueException;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SnapshotId;
+import io.paxos.internal.node.failure.Attendance;
 import io.paxos.internal.node.failure.MissedSkipException;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.session.SessionReceiver;
@@ -309,7 +310,7 @@ class LogApplierTest {
         Keeping second = new Keeping();
         LogApplier into = Appliers.of(second, OWN, BOOT);
         InstallResult report = restored(into, capture);
-        assertEquals(new RestorePoint(2, 500, 500, null, true, 0), report.restored());
+        assertEquals(new RestorePoint(2, 500, 500, null, true, 0, Attendance.ALL_IN), report.restored());
         assertEquals(4, report.ownNextSequence());
         assertEquals(List.of("", "2", "3"), texts(report.ownResults()));
         assertFalse(report.skipped() || report.superseded());

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.Message;
 import io.paxos.internal.message.MessageFrame;
+import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.SlotRange;
 import io.paxos.internal.node.apply.ApplyFailedException;
 import io.paxos.internal.node.apply.StateDigest;
+import io.paxos.internal.node.failure.FailureFile;
 import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.model.Position;
 import java.nio.charset.StandardCharsets;
@@ -83,22 +85,22 @@ class BrokenStateMachinesTest {
         assertEquals(List.of("after"), corrected.applied());
     }
 
-    /** Lets a follower promise not to try the next command, and returns the slot of that command. */
-    private static long promiseNextCommand(TurnedCluster waiting, TurnedNode follower) {
+    /** Restarts a follower on a directory in which version 0.6 has promised not to try the next command. */
+    private static TurnedNode restartWithPromise(TurnedCluster waiting, TurnedNode follower) {
         waiting.run(500);
-        long slot = waiting.leader().apply.applied() + 2; // The notice takes one slot.
-        follower.driver.failures().promises().onRequest(new Message.FailedAt(new Position(slot, 0)));
-        waiting.run(500);
-        assertEquals(slot - 1, follower.apply.applied());
-        return slot;
+        long slot = waiting.leader().apply.applied() + 2; // The new session takes one slot.
+        follower.log.failures = new FailureFile(null, List.of(), List.of(new Skip(new Position(slot, 0), 0, "")));
+        TurnedNode restarted = waiting.restart(follower.self.node().number(), 2);
+        waiting.run(1_000);
+        assertEquals(slot - 1, restarted.apply.applied());
+        return restarted;
     }
 
     @Test
     void aMemberThatHasPromisedTriesTheCommandOnceAVoterHasAppliedIt() {
         var waiting = new TurnedCluster(3, cluster.options.with(FailurePolicy.WAIT));
         TurnedNode leader = waiting.settle();
-        TurnedNode follower = waiting.followers().get(0);
-        promiseNextCommand(waiting, follower);
+        TurnedNode follower = restartWithPromise(waiting, waiting.followers().get(0));
 
         leader.submit("good", 5_000);
         waiting.runUntil("the leader has applied it", () -> !leader.applied().isEmpty());
@@ -113,10 +115,10 @@ class BrokenStateMachinesTest {
     void aMemberThatHasPromisedDoesNotTakeAVoterThatHasSkippedForOneThatHasApplied() {
         var skipping = new TurnedCluster(3, cluster.options.with(FailurePolicy.SKIP));
         TurnedNode leader = skipping.settle();
-        TurnedNode corrected = skipping.followers().get(0);
+        TurnedNode corrected = restartWithPromise(skipping, skipping.followers().get(0));
         leader.machine = BrokenStateMachinesTest::unlessPoison;
         skipping.followers().get(1).machine = BrokenStateMachinesTest::unlessPoison;
-        long slot = promiseNextCommand(skipping, corrected);
+        long slot = leader.apply.applied() + 1;
         skipping.lost = sent -> sent.to().equals(corrected.self.node())
                 && (sent.frame().message() instanceof Message.StoredSkips
                         || sent.frame().message() instanceof Message.CatchUpPage

@@ -14,6 +14,7 @@ import io.paxos.internal.node.apply.ReadFailure;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.read.LoadTracker;
+import io.paxos.internal.node.failure.Attendance;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -152,7 +153,7 @@ class LoadingReadsTest {
         survivor.applyStuck = true;
         cluster.tick();
         assertTrue(survivor.driver.status().loading());
-        RestorePoint point = new RestorePoint(50, 0, 100, null, true, 0);
+        RestorePoint point = new RestorePoint(50, 0, 100, null, true, 0, Attendance.ALL_IN);
         survivor.driver
                 .snapshotReceiver()
                 .onInstallFinished(new InstallResult(
@@ -172,7 +173,8 @@ class LoadingReadsTest {
     void aSnapshotShowsThatTheNodeHasCaughtUpOnce() {
         DurableState noLog = DurableState.fresh(cluster.node(1).self);
         for (boolean hasOwnSession : List.of(false, true)) {
-            LoadTracker load = new LoadTracker(noLog, new RestorePoint(9, 0, 100, null, hasOwnSession, 0), 600);
+            LoadTracker load =
+                    new LoadTracker(noLog, new RestorePoint(9, 0, 100, null, hasOwnSession, 0, Attendance.ALL_IN), 600);
             load.update(0, 9, false, false);
             assertEquals(!hasOwnSession, load.isLoading());
         }

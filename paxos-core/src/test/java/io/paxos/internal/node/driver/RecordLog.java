@@ -10,6 +10,7 @@ import io.paxos.internal.model.MembershipCommands;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.model.SlotRange;
+import io.paxos.internal.node.failure.FailureFile;
 import io.paxos.model.MemberId;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,9 @@ import java.util.TreeSet;
 
 /** An in-memory journal for tests that run drivers without threads. */
 public final class RecordLog {
+
+    /** What the next process finds beside the log. */
+    FailureFile failures = FailureFile.EMPTY;
 
     private final List<DurableRecord> records = new ArrayList<>();
     private final TreeMap<Long, Proposal> values = new TreeMap<>();

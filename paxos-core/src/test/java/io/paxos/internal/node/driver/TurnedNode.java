@@ -198,6 +198,7 @@ public final class TurnedNode implements IdealLinkPorts {
     /** The workers report at once. The driver assumes the given restore point, although no snapshot exists. */
     private NodeWorkers assembleWorkers(RestorePoint restored) {
         try {
+            log.failures.writeTo(directory);
             NodeWorkers real = NodeWorkers.assemble(
                     journal,
                     directory,

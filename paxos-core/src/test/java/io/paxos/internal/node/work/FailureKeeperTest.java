@@ -3,7 +3,6 @@ package io.paxos.internal.node.work;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,7 +21,6 @@ import io.paxos.internal.node.apply.StateDigest;
 import io.paxos.internal.node.driver.state.SnapshotOptions;
 import io.paxos.internal.node.failure.ApplyFailure;
 import io.paxos.internal.node.failure.FailureFile;
-import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.node.failure.ProgressFile;
 import io.paxos.internal.session.SessionReceiver;
@@ -129,38 +127,12 @@ class FailureKeeperTest implements Application, TaskApplier.Owner {
     @Test
     void aPromisedCommandIsNotCalledAlsoAfterARestart() throws IOException {
         failing = null;
-        applier.failureMemory.use(FailurePolicy.WAIT_AFTER_RESTART);
-        run(SoleVoter.slot(1), new ApplyTask.Promise(SKIP));
+        new FailureFile(null, List.of(), List.of(SKIP)).writeTo(directory);
 
         ApplyFailure failure = failAfterRestart();
 
         assertEquals(SKIP.position(), failure.position());
         assertFalse(failure.call().hasThrown());
-    }
-
-    @Test
-    void aCommandThatIsAppliedGetsNoPromise() throws IOException {
-        failing = null;
-        applier.failureMemory.use(FailurePolicy.WAIT_AFTER_RESTART);
-        run(SoleVoter.slot(1), SoleVoter.slot(2), FAILING_SLOT);
-
-        assertNull(applier.failureMemory.promise(SKIP));
-    }
-
-    /** It may need a copy of a store to get past its own failure, and the waiting members cannot make one. */
-    @Test
-    void aMemberWithAnEarlierFailurePromisesForLaterSlots() throws IOException {
-        fail();
-
-        assertNull(applier.failureMemory.promise(new Skip(new Position(3, 2), 0, "")));
-        assertEquals(FailureNotice.Kind.FAILED, applier.failureMemory.promise(new Skip(new Position(4, 0), 0, "")));
-    }
-
-    @Test
-    void aMemberThatReplaysItsLogCannotVouchForTheCommand() throws IOException {
-        applier.failureMemory.use(FailurePolicy.WAIT_AFTER_RESTART);
-
-        assertEquals(FailureNotice.Kind.FAILED_IN_REPLAY, applier.failureMemory.promise(SKIP));
     }
 
     /** An earlier process may have applied the later command, and may have acknowledged it. */
@@ -169,14 +141,22 @@ class FailureKeeperTest implements Application, TaskApplier.Owner {
         long earlierBoot = SoleVoter.BOOT - 1;
         List<Command> replayed = List.of(
                 new Command(Command.Kind.SESSION_OPEN, SoleVoter.SESSION, earlierBoot, 1, 0, new byte[0]),
-                new Command(Command.Kind.COMMAND, SoleVoter.SESSION, earlierBoot, 2, 0, new byte[0]));
+                new Command(Command.Kind.COMMAND, SoleVoter.SESSION, earlierBoot, 2, 0, new byte[0]),
+                new Command(Command.Kind.COMMAND, SoleVoter.SESSION, earlierBoot, 3, 0, new byte[0]));
+        var slot = new ApplyTask.Slots(
+                List.of(new Proposal(1, new Ballot(1, SoleVoter.SELF), new Batch(0, 0, 0, replayed).encode())));
         failing = new Position(1, 1);
         applier.failureMemory.use(FailurePolicy.WAIT);
-        run(new ApplyTask.Slots(
-                List.of(new Proposal(1, new Ballot(1, SoleVoter.SELF), new Batch(0, 0, 0, replayed).encode()))));
-
+        run(slot);
         assertFalse(FailureFile.readFrom(directory).failure().isNew());
-        assertEquals(FailureNotice.Kind.FAILED_IN_REPLAY, applier.failureMemory.promise(SKIP));
+
+        var skip = new ApplyTask.StoreSkips(List.of(new Skip(failing, 0, "Odd")), 0);
+        failing = new Position(1, 2);
+        run(skip, new ApplyTask.Rewind(), slot);
+
+        ApplyFailure later = FailureFile.readFrom(directory).failure();
+        assertEquals(failing, later.position());
+        assertFalse(later.isNew());
     }
 
     /** The comparison of states would otherwise repeat its last hash, and miss a step that has modified its input. */
@@ -201,11 +181,6 @@ class FailureKeeperTest implements Application, TaskApplier.Owner {
 
         assertFalse(next.provesNew(new Skip(new Position(2, 0), 0, "")));
         assertTrue(next.provesNew(new Skip(new Position(3, 0), 0, "")));
-    }
-
-    @Test
-    void aNodeWithThePolicyStopGivesNoPromise() throws IOException {
-        assertNull(applier.failureMemory.promise(SKIP));
     }
 
     @Test

@@ -241,7 +241,7 @@ public final class SimulatedReads<I, O> {
                 }
             } else {
                 checkAnswer(read, slotMin, query, result, slot);
-                checkLoaded(read, host == null ? process.chosenAtStart() : 0, slot);
+                checkLoaded(read, host == null ? process.slotToLoad() : 0, slot);
                 highestSlotByReader[reader] = Math.max(highestSlotByReader[reader], slot);
                 if (linearizable) {
                     onAcknowledged(slot);

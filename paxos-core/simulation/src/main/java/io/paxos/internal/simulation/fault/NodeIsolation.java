@@ -8,21 +8,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** One partition at a time, which separates some nodes from the others until its owner ends it. */
-final class NodeIsolation {
+public final class NodeIsolation {
 
     private final SimulatedCluster cluster;
     private final Partitions partitions;
     private long id;
 
     /** @param firstId the first of the ids for the trace, which must differ from those of all other partitions */
-    NodeIsolation(SimulatedCluster cluster, long firstId) {
+    public NodeIsolation(SimulatedCluster cluster, long firstId) {
         this.cluster = cluster;
         this.partitions = new Partitions(cluster);
         this.id = firstId;
     }
 
     /** Replaces the current partition. The group then reaches only itself and its contacts. */
-    void isolate(List<SimulatedNode> group, List<SimulatedNode> contacts) {
+    public void isolate(List<SimulatedNode> group, List<SimulatedNode> contacts) {
         heal();
         List<Link> links = new ArrayList<>();
         for (SimulatedNode inside : group) {
@@ -38,7 +38,7 @@ final class NodeIsolation {
         }
     }
 
-    void heal() {
+    public void heal() {
         partitions.restoreAll();
     }
 }

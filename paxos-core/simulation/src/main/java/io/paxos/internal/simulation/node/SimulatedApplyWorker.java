@@ -129,6 +129,7 @@ final class SimulatedApplyWorker implements TaskApplier.Owner {
             process.fail("the state machine threw " + thrown, node.disk().hasCaused(thrown));
             return;
         }
+        node.highestApplied = Math.max(node.highestApplied, applier.log().applied());
         cluster.epochChecks().check(node.member().node(), applier.log().state());
         SharedHardware hardware = node.hardware();
         if (hardware == null) {

@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedNode {
 
+    /** The highest slot that any process of this node has applied. */
+    long highestApplied;
+
     private static final long START_MICROS_MIN = 500;
     private static final long START_MICROS_MAX = 10_000;
 
@@ -626,6 +629,22 @@ public final class SimulatedNode {
             disk.kill();
             cluster.record(new TraceEvent.Stopped(cluster.nowMicros(), id, "closed", true));
             endListener.accept(false);
+        }
+    }
+
+    /** Like {@link #close}, but first lets the process take itself out of the next skips, as a real one does. */
+    public void leaveAndClose(Runnable listener) {
+        SimulatedProcess leaving = process;
+        Runnable close = () -> {
+            if (process == leaving && leaving != null) {
+                close();
+                listener.run();
+            }
+        };
+        if (leaving != null) {
+            leaving.enqueue(driver ->
+                    driver.attendance().leave(() -> cluster.scheduler().after(1, close)));
+            cluster.scheduler().after(1_000 * cluster.config().electionTimeoutMaxMillis(), close);
         }
     }
 

@@ -114,6 +114,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
     private final NodeWorkers workers;
     private final NodeCore core;
     private final Driver driver;
+    private final long appliedBeforeStart;
     private final VolumeShare volume;
 
     private final Journal journal;
@@ -138,6 +139,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         this.journal = journal;
         this.parts = parts;
         this.node = node;
+        this.appliedBeforeStart = node.highestApplied;
         this.cluster = cluster;
         this.readiness = new ReadyNodesServe(cluster, node.id());
         this.inbox = new SimulatedInbox(this, parts);
@@ -223,7 +225,6 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         DurableState recovered = journal.recovered();
         var applier = new LogApplier(
                 machine, rules, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS);
-        cluster.epochChecks().prepare(applier.state());
         return NodeWorkers.assemble(
                 journal,
                 node.disk(),
@@ -418,9 +419,20 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         return applyWorker.stalledMillis();
     }
 
-    /** Returns the commit index that this process found in its journal. */
-    public long chosenAtStart() {
-        return workers.recovered().knownChosen();
+    /**
+     * Returns the commit index that this process found in its journal. A node that was out may be unable to apply that
+     * far without a leader. It need not pass its earlier processes then.
+     */
+    public long slotToLoad() {
+        long knownChosen = workers.recovered().knownChosen();
+        return driver.attendance().ofAll().isMarked(node.id())
+                ? Math.min(knownChosen, appliedBeforeStart)
+                : knownChosen;
+    }
+
+    /** Returns whether the slot that is being applied knows which directories of this node may apply it. */
+    public boolean isAttendanceKnown() {
+        return workers.applier().log().state().attendance().isMarked(node.id());
     }
 
     public boolean isDead() {

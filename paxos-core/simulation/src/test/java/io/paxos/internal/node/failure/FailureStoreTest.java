@@ -89,16 +89,13 @@ class FailureStoreTest {
 
     @Test
     void aPromiseSurvivesAPowerLossUntilItsSkipOrItsSlotHasPassed() throws IOException {
-        FailureStore store = FailureStore.open(disk);
-        store.putPromise(skipOf(40), 0);
-        store.putPromise(skipOf(50), 0);
+        new FailureFile(null, List.of(), List.of(skipOf(40), skipOf(50), skipOf(60))).writeTo(disk);
         disk.powerLoss();
         FailureStore reopened = FailureStore.open(disk);
         assertTrue(reopened.hasPromised(new Position(40, 0)));
         assertFalse(reopened.hasPromised(new Position(40, 1)));
 
-        reopened.putSkips(List.of(skipOf(50)), 0, false);
-        reopened.putPromise(skipOf(60), 40);
+        reopened.putSkips(List.of(skipOf(50)), 40, false);
 
         assertEquals(List.of(skipOf(60)), FailureFile.readFrom(disk).promises());
     }

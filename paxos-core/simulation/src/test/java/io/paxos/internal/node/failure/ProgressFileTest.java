@@ -58,6 +58,17 @@ class ProgressFileTest {
     }
 
     @Test
+    void aStartThatEndsBeforeItHasOpenedTheFileLosesNothing() {
+        start().onApplied(40, true);
+        boot += 2;
+
+        ProgressFile last = start();
+
+        assertFalse(provesNew(last, 40, 0));
+        assertTrue(provesNew(last, 41, 0));
+    }
+
+    @Test
     void aReplayOrAStartWithoutProgressLosesNothing() {
         start().onApplied(40, true);
         start().onApplied(10, false);

@@ -41,6 +41,7 @@ public final class CommandFeeder {
     private final ForwardThrottle throttle;
     private NodeId leader = NodeId.NONE;
     private Mode mode = Mode.FEEDS;
+    private Runnable beforeCommands = () -> {};
 
     /** Client commands that arrived in this iteration. */
     private final List<Command> clientCommands = new ArrayList<>();
@@ -57,6 +58,11 @@ public final class CommandFeeder {
         this.forwarded = new ForwardedCommands(backlog);
         this.throttle = new ForwardThrottle(chunkBytesMax, timing);
         core.setForwardListener(throttle::onForwarded);
+    }
+
+    /** Sets the step that may put its own entries ahead of the commands. Call it before the first iteration. */
+    public void runBeforeCommands(Runnable step) {
+        beforeCommands = step;
     }
 
     public void onLeaderChanged(NodeId newLeader) {
@@ -127,6 +133,9 @@ public final class CommandFeeder {
 
     public void endIteration() {
         if (mode == Mode.FEEDS) {
+            if (!session.isEmpty() || !clientCommands.isEmpty()) {
+                beforeCommands.run();
+            }
             feedOwnCommands();
             feedClientCommands();
         } else if (mode == Mode.REFUSES_CLIENTS) {

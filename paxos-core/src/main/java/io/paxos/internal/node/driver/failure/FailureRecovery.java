@@ -23,6 +23,7 @@ import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.failure.SkipRequest.Result;
 import io.paxos.internal.node.driver.member.MemberDuties;
 import io.paxos.internal.node.failure.ApplyFailure;
+import io.paxos.internal.node.failure.Attendance;
 import io.paxos.internal.node.failure.FailureFile;
 import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.OpenFailure;
@@ -94,7 +95,6 @@ public final class FailureRecovery {
     private final LongSupplier floor;
     private final long pollMillis;
     private final SkipExchange skips;
-    private final LagPromises promises;
     private final SkipProposer proposer;
 
     private Stage stage = Stage.NONE;
@@ -153,8 +153,6 @@ public final class FailureRecovery {
         this.floor = floor;
         this.pollMillis = options.timing().electionTimeoutMinMillis();
         this.skips = new SkipExchange(self, outbox, feed, workers, floor);
-        this.promises =
-                new LagPromises(self, core, clock, outbox, leaderMonitor, workers, options.timing(), skips, boot);
         this.proposer = new SkipProposer(SETTLE_POLLS * pollMillis);
     }
 
@@ -165,16 +163,12 @@ public final class FailureRecovery {
         if (failure != null && failure.isReported() && !skips.isStored(failure.skip())) {
             feed.hold();
             retried = failure.position();
-            begin(Stage.RESTARTED, new OpenFailure(failure, OpenFailure.Cause.THROWN, null, false));
+            begin(Stage.RESTARTED, new OpenFailure(failure, OpenFailure.Cause.THROWN, null, Attendance.ALL_IN, false));
         }
     }
 
     public SkipExchange skips() {
         return skips;
-    }
-
-    public LagPromises promises() {
-        return promises;
     }
 
     /** Returns whether the node serves nothing because of a failed command. That excludes a short pause. */
@@ -227,7 +221,6 @@ public final class FailureRecovery {
         view = null;
         retried = null;
         read = null;
-        promises.onIncidentEnded();
         proposer.onRecovered(clock.iterationMillis());
         feed.endHold();
         commandFeeder.resume();
@@ -285,7 +278,6 @@ public final class FailureRecovery {
         if (open == null || stage == Stage.REBUILDING || !skips.isStored(open.failure.skip())) {
             return;
         }
-        added.stream().filter(open.failure.skip()::isSameCall).forEach(promises::onSkipped);
         proposer.onSkipped(open.failure);
         if (stage == Stage.FAILED) {
             repair(
@@ -431,7 +423,7 @@ public final class FailureRecovery {
             pollAtMillis = nowMillis + pollMillis;
             duties.askMembers();
         }
-        if (open.observe(duties.recentlyApplied(), floor.getAsLong())) {
+        if (open.observe(duties.recentlyApplied())) {
             lastPassedMillis = nowMillis;
         }
         boolean isPassed = !open.passedVoters(members).isEmpty();
@@ -445,7 +437,6 @@ public final class FailureRecovery {
         }
         boolean isPublished =
                 publish(open.failure.isNew() ? FailureNotice.Kind.FAILED : FailureNotice.Kind.FAILED_IN_REPLAY, open);
-        promises.ask(open.laggingMembers(members), open.failure.call());
         if (proposer.isDue(open, members, nowMillis) && isPublished && mayProposeSkip(open, nowMillis)) {
             proposer.onProposed(open.log.lastSlot() + 1);
             skipAtMillis = submit(SkipCodec.commandFor(open.log.lastSlot() + 1, open.failure.skip()));

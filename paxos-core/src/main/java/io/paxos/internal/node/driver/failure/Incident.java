@@ -8,6 +8,7 @@ import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.failure.ApplyFailure;
+import io.paxos.internal.node.failure.Attendance;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.OpenFailure;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -24,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What the log after a failed call and the other members report about it. Judges whether it may be skipped. */
 final class Incident {
-
-    /** A member that lags by more slots would need long to reach the call. */
-    private static final int LAG_SLOTS_MAX = 1_024;
 
     final OpenFailure open;
     final ApplyFailure failure;
@@ -36,10 +35,8 @@ final class Incident {
     /** The members that have passed the slot, with the applied slot that first showed it. */
     private final Map<NodeId, Long> passed = new TreeMap<>();
 
-    /** The last applied slot of each member that answers. */
-    private Map<NodeId, Long> answering = Map.of();
-
-    private long floor;
+    /** The directories that answer. */
+    private Set<MemberId> answering = Set.of();
 
     Incident(OpenFailure open, MembershipHistory membersAtCall, LogAfterFailure log) {
         this.open = open;
@@ -64,16 +61,14 @@ final class Incident {
     /**
      * Returns whether a member has newly passed the slot.
      *
-     * @param applied the last applied slot of each other member that answers
-     * @param ownFloor the last slot that is trimmed from this node's journal
+     * @param applied the last applied slot of each other directory that answers
      */
-    boolean observe(Map<NodeId, Long> applied, long ownFloor) {
-        answering = applied;
-        floor = ownFloor;
+    boolean observe(Map<MemberId, Long> applied) {
+        answering = applied.keySet();
         int before = passed.size();
-        applied.forEach((node, slot) -> {
+        applied.forEach((member, slot) -> {
             if (slot >= failure.slot()) {
-                passed.putIfAbsent(node, slot);
+                passed.putIfAbsent(member.node(), slot);
             }
         });
         return passed.size() > before;
@@ -86,48 +81,27 @@ final class Incident {
 
     /** Returns the voters with a state machine that have applied the entry. */
     List<NodeId> passedVoters(MembershipHistory members) {
-        return votersWith(members, voter -> passed.containsKey(voter.node()));
+        return nodesOf(fullVotersOf(members).filter(voter -> passed.containsKey(voter.node())));
     }
 
     /** Returns whether a majority of the voters works without this node. */
     boolean isOutvoted(MembershipHistory members) {
         List<MemberId> voters = members.current().voters();
         long working = voters.stream()
-                .filter(voter -> passed.containsKey(voter.node()) && answering.containsKey(voter.node()))
+                .filter(voter -> passed.containsKey(voter.node()) && answers(voter.node()))
                 .count();
         return 2 * working > voters.size() && !passedVoters(members).isEmpty();
-    }
-
-    /**
-     * Returns the members to ask for a promise. They run, but are far from the call, and have sent no notice. A member
-     * can keep such a promise only for an ordinary command.
-     */
-    List<NodeId> laggingMembers(MembershipHistory members) {
-        if (failure.call().kind() != FailedCall.Kind.COMMAND) {
-            return List.of();
-        }
-        return Stream.concat(
-                        votersWith(members, voter -> !hasFailed(voter)).stream(),
-                        learnersWith(members, learner -> kindsOf(learner).isEmpty()).stream())
-                .filter(this::lags)
-                .toList();
-    }
-
-    private boolean lags(NodeId node) {
-        Long applied = answering.get(node);
-        return applied != null && (applied < floor || applied + LAG_SLOTS_MAX < failure.slot());
     }
 
     /** Returns the reasons against a skip that force does not override. */
     List<String> obstacles(MembershipHistory members) {
         List<String> reasons = new ArrayList<>();
         add(passedVoters(members), "applied the command, so the fault is local or not deterministic", reasons);
-        List<NodeId> awaited =
-                votersWith(members, voter -> !hasFailed(voter) && answers(voter) && !passed.containsKey(voter.node()));
-        add(awaited.stream().filter(node -> !lags(node)).toList(), "answered, but not failed at the command", reasons);
         add(
-                awaited.stream().filter(this::lags).toList(),
-                "not reached the command. If such a voter makes no progress, stop it, and use force",
+                votersWith(
+                        members,
+                        voter -> !hasFailed(voter) && answering.contains(voter) && !passed.containsKey(voter.node())),
+                "answered, but not failed at the command",
                 reasons);
         if (log.showsResultOf(failure)) {
             reasons.add("the sender has received the command's result, so start the build that has applied it");
@@ -137,10 +111,17 @@ final class Incident {
 
     /** Returns the reasons why a skip could remove a command that a member has applied, or undo half of an exchange. */
     List<String> risks(MembershipHistory members) {
+        return risksWithout(List.of(), members);
+    }
+
+    /** Like {@link #risks}, but omits those of members whose statement an operator has given up. */
+    List<String> risksWithout(List<NodeId> givenUp, MembershipHistory members) {
         List<String> reasons = new ArrayList<>();
-        add(silentMembers(members), "not answered, and may have applied the command", reasons);
+        List<NodeId> lost = lostMembers(members);
+        add(without(silentMembers(members), givenUp), "not answered, and may have applied the command", reasons);
+        add(without(lost, givenUp), "a new directory, and the old one may have applied the command", reasons);
         add(
-                failedInReplay(members),
+                without(failedInReplay(members), givenUp),
                 "failed only in a replay, and may have applied the command before a restart",
                 reasons);
         add(
@@ -163,6 +144,17 @@ final class Incident {
         return reasons;
     }
 
+    private static List<NodeId> without(List<NodeId> nodes, List<NodeId> omitted) {
+        return nodes.stream().filter(node -> !omitted.contains(node)).toList();
+    }
+
+    /** Returns the members whose statement a forced skip gives up. */
+    List<NodeId> uncertainMembers(MembershipHistory members) {
+        return Stream.of(silentMembers(members), lostMembers(members), failedInReplay(members))
+                .flatMap(List::stream)
+                .toList();
+    }
+
     /** Returns whether one of the {@link #risks} outlasts any wait. Only an operator can help then. */
     boolean hasLastingRisk(MembershipHistory members) {
         return mayHaveUnknownMembers(members) || !failedInReplay(members).isEmpty();
@@ -178,29 +170,17 @@ final class Incident {
         return nodes;
     }
 
-    /** Returns the members that have neither failed nor answered, unless a skip need not wait for them. */
+    /** Returns the members that a skip waits for, and that have neither failed nor answered. */
     List<NodeId> silentMembers(MembershipHistory members) {
-        if (hasMajorityMetLimit(members)) {
-            return List.of();
-        }
-        List<NodeId> silent = new ArrayList<>(votersWith(
-                members, voter -> !hasFailed(voter) && !answers(voter) && !passed.containsKey(voter.node())));
-        silent.addAll(learnersWith(members, learner -> kindsOf(learner).isEmpty() && !isKnownToRun(learner)));
-        return Collections.unmodifiableList(silent);
+        return Stream.concat(
+                        votersWith(members, voter -> !hasFailed(voter) && !isKnownToRun(voter.node())).stream(),
+                        learnersWith(members, learner -> kindsOf(learner).isEmpty() && !isKnownToRun(learner)).stream())
+                .toList();
     }
 
-    /**
-     * A limit depends only on the log, so a silent member cannot have applied the command. When it returns, it learns
-     * the skip, or fails at the call and then reads the decision. A witness counts, because it makes no call.
-     */
-    private boolean hasMajorityMetLimit(MembershipHistory members) {
-        return open.cause().isOverLimit()
-                && membershipsOf(members).map(Membership::voters).allMatch(voters -> {
-                    long agreeing = voters.stream()
-                            .filter(voter -> voter.isWitness() || hasFailed(voter))
-                            .count();
-                    return 2 * agreeing > voters.size();
-                });
+    /** Returns the voters that answer from another directory than the one that a skip waits for. */
+    private List<NodeId> lostMembers(MembershipHistory members) {
+        return votersWith(members, voter -> !hasFailed(voter) && !answering.contains(voter) && answers(voter.node()));
     }
 
     private static void add(List<NodeId> nodes, String predicate, List<String> reasons) {
@@ -209,44 +189,54 @@ final class Incident {
         }
     }
 
+    /** Returns the directories that were in at the call, or have entered since. No other one can have applied it. */
+    private Attendance attendance() {
+        return log.addEntriesTo(open.attendance());
+    }
+
     /** Returns the memberships at the call and now. With at most one change in between, no other one has existed. */
     private Stream<Membership> membershipsOf(MembershipHistory members) {
         return Stream.of(members, membersAtCall)
                 .flatMap(history -> Stream.concat(Stream.of(history.current()), Stream.ofNullable(history.previous())));
     }
 
-    private List<NodeId> votersWith(MembershipHistory members, Predicate<MemberId> condition) {
+    private Stream<MemberId> fullVotersOf(MembershipHistory members) {
         return membershipsOf(members)
                 .flatMap(membership -> membership.voters().stream())
-                .filter(voter -> !voter.isWitness() && condition.test(voter))
-                .map(MemberId::node)
-                .distinct()
-                .toList();
+                .filter(voter -> !voter.isWitness());
     }
 
-    /** A learner that has become a voter, or the reverse, counts as a voter. */
+    private static List<NodeId> nodesOf(Stream<MemberId> directories) {
+        return directories.map(MemberId::node).distinct().toList();
+    }
+
+    /** Tests the directories of the voters' nodes that a skip waits for. */
+    private List<NodeId> votersWith(MembershipHistory members, Predicate<MemberId> condition) {
+        Attendance attendance = attendance();
+        return nodesOf(fullVotersOf(members)
+                .flatMap(voter -> attendance.isMarked(voter.node())
+                        ? attendance.directoriesOf(voter.node()).stream()
+                        : Stream.of(voter))
+                .filter(condition));
+    }
+
+    /** Tests the learners that a skip waits for. One that has become a voter, or the reverse, counts as a voter. */
     private List<NodeId> learnersWith(MembershipHistory members, Predicate<NodeId> condition) {
-        List<NodeId> voters = membershipsOf(members)
-                .flatMap(membership -> membership.voters().stream())
-                .map(MemberId::node)
-                .toList();
+        List<NodeId> voters = nodesOf(membershipsOf(members).flatMap(membership -> membership.voters().stream()));
+        Attendance attendance = attendance();
         return membershipsOf(members)
                 .flatMap(membership -> membership.learners().stream())
-                .filter(learner -> !voters.contains(learner) && condition.test(learner))
+                .filter(learner -> !voters.contains(learner) && !attendance.isOut(learner) && condition.test(learner))
                 .distinct()
                 .toList();
     }
 
     private boolean isKnownToRun(NodeId node) {
-        return answering.containsKey(node) || passed.containsKey(node);
+        return answers(node) || passed.containsKey(node);
     }
 
-    /** A voter is lost if its node reports from another directory. */
-    private boolean answers(MemberId voter) {
-        return answering.containsKey(voter.node())
-                && notices().stream()
-                        .map(FailureNotice::member)
-                        .noneMatch(id -> id.node().equals(voter.node()) && !id.equals(voter));
+    private boolean answers(NodeId node) {
+        return answering.stream().anyMatch(member -> member.node().equals(node));
     }
 
     private boolean hasFailed(MemberId member) {
@@ -257,20 +247,28 @@ final class Incident {
         return notices().stream()
                 .filter(notice -> notice.member().equals(member))
                 .reduce((earlier, later) -> later.follows(earlier) ? later : earlier)
-                .map(FailureNotice::kind)
+                .map(this::meaningOf)
                 .orElse(RETRIES);
     }
 
+    /** A process cannot tell a replay from a first call. But the log shows if all earlier processes were out. */
+    private FailureNotice.Kind meaningOf(FailureNotice notice) {
+        boolean isFirstToEnter = attendance().firstBootOf(notice.member()) == notice.boot();
+        return notice.kind() == FAILED_IN_REPLAY && isFirstToEnter ? FailureNotice.Kind.FAILED : notice.kind();
+    }
+
     /**
-     * Returns how each directory of a learner has failed. The membership does not name its current one, so the result
-     * is empty if any of them tries the call again.
+     * Returns how each directory of a learner has failed. The result is empty if any of them may still try the call.
+     * The membership names no directory, so only the notices reveal those of a learner that was never out.
      */
     private List<FailureNotice.Kind> kindsOf(NodeId learner) {
-        List<FailureNotice.Kind> kinds = notices().stream()
-                .map(FailureNotice::member)
-                .filter(member -> member.node().equals(learner))
-                .map(this::kindOf)
-                .toList();
+        Attendance attendance = attendance();
+        Stream<MemberId> directories = attendance.isMarked(learner)
+                ? attendance.directoriesOf(learner).stream()
+                : notices().stream()
+                        .map(FailureNotice::member)
+                        .filter(member -> member.node().equals(learner));
+        List<FailureNotice.Kind> kinds = directories.map(this::kindOf).toList();
         return kinds.contains(RETRIES) ? List.of() : kinds;
     }
 }

@@ -6,6 +6,8 @@ import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.failure.ApplyFailure;
+import io.paxos.internal.node.failure.Attendance;
+import io.paxos.internal.node.failure.AttendanceNotice;
 import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.node.failure.SkipSet;
@@ -30,6 +32,10 @@ final class LogAfterFailure {
     private record Acknowledgement(long below, long slot) {}
 
     private final TreeMap<Skip, List<FailureNotice>> notices = new TreeMap<>(Skip.CALL_ORDER);
+
+    /** The entries of directories, by their slots. */
+    private final TreeMap<Long, List<AttendanceNotice.In>> entries = new TreeMap<>();
+
     private final SkipSet decisions = new SkipSet();
     private final Map<Sender, Acknowledgement> acknowledgements = new LinkedHashMap<>();
 
@@ -49,6 +55,7 @@ final class LogAfterFailure {
         failedSlot = slot;
         notices.headMap(new Skip(new Position(slot, 0), 0, "")).clear();
         decisions.trim(slot - 1);
+        entries.headMap(slot, true).clear();
         return this;
     }
 
@@ -69,7 +76,9 @@ final class LogAfterFailure {
         }
         for (Command command : Batch.decode(chosen.value()).commands()) {
             FailureNotice notice = FailureNotice.in(command);
-            if (notice != null) {
+            if (AttendanceNotice.in(command) instanceof AttendanceNotice.In entry) {
+                entries.computeIfAbsent(lastSlot, _ -> new ArrayList<>(1)).add(entry);
+            } else if (notice != null) {
                 List<FailureNotice> ofCall = notices.computeIfAbsent(notice.call(), call -> new ArrayList<>());
                 if (!ofCall.contains(notice)) {
                     ofCall.add(notice);
@@ -88,6 +97,17 @@ final class LogAfterFailure {
     @Nullable
     Skip decisionOf(Skip call) {
         return decisions.find(call.position(), call.check());
+    }
+
+    /** Adds each directory that has entered after the failed slot. It counts even if it is out again. */
+    Attendance addEntriesTo(Attendance atFailure) {
+        Attendance all = atFailure;
+        for (List<AttendanceNotice.In> ofSlot : entries.values()) {
+            for (AttendanceNotice.In entry : ofSlot) {
+                all = all.with(entry);
+            }
+        }
+        return all;
     }
 
     /** Returns the distinct notices, in the order of the log. */

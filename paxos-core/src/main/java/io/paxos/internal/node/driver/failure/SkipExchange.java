@@ -77,6 +77,13 @@ public final class SkipExchange {
         workers.recover(new ApplyTask.StoreSkips(skips, floor.getAsLong()));
     }
 
+    /** Like {@link #store}, but writes nothing if all skips are stored already. */
+    void storeNew(List<Skip> skips) {
+        if (!skips.stream().allMatch(this::isStored)) {
+            store(skips);
+        }
+    }
+
     /** On a witness, stores the decisions among newly chosen slots. Without a snapshot, it never feeds them. */
     void awaitDecisionsIn(List<Proposal> chosen) {
         for (Proposal slot : chosen) {
@@ -151,7 +158,7 @@ public final class SkipExchange {
     }
 
     /** Sends stored skips, and asks the member to store them too. */
-    void announce(NodeId node, List<Skip> skips) {
+    private void announce(NodeId node, List<Skip> skips) {
         send(node, skips, true);
     }
 

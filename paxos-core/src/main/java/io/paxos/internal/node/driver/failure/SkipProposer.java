@@ -4,6 +4,7 @@ package io.paxos.internal.node.driver.failure;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.failure.SkipRequest.Result;
 import io.paxos.internal.node.failure.ApplyFailure;
+import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,12 @@ final class SkipProposer {
 
     private @Nullable SkipRequest request;
     private long requestedMillis;
+
+    /** The members whose statement the last forced request has given up. */
+    private List<NodeId> givenUp = List.of();
+
+    /** That request has skipped its command in this slot, and also covers the calls before it. */
+    private long forcedSlot;
 
     /** The slot that the last proposed skip names. */
     private long proposedSlot;
@@ -63,7 +70,9 @@ final class SkipProposer {
     /** Returns whether a skip is wanted and allowed. Refuses a request whose time has ended. */
     boolean isDue(Incident incident, MembershipHistory members, long nowMillis) {
         List<String> obstacles = incident.obstacles(members);
-        List<String> risks = incident.risks(members);
+        // A failure in a replay may be that of a new build at old commands, of which one force must not remove many.
+        boolean isCovered = incident.failure.slot() < forcedSlot && incident.failure.isNew();
+        List<String> risks = incident.risksWithout(isCovered ? givenUp : List.of(), members);
         SkipRequest open = request;
         if (open == null) {
             return obstacles.isEmpty() && risks.isEmpty() && (incident.open.isAutomatic() || seriesException != null);
@@ -86,6 +95,10 @@ final class SkipProposer {
                                             : ""));
             return false;
         }
+        if (isAllowed && !risks.isEmpty()) {
+            givenUp = incident.uncertainMembers(members);
+            forcedSlot = 0;
+        }
         return isAllowed;
     }
 
@@ -103,6 +116,9 @@ final class SkipProposer {
                 && request.scope() == SkipRequest.Scope.SERIES
                 && failure.call().hasThrown()) {
             seriesException = failure.call().exceptionType();
+        }
+        if (request != null && request.isForced()) {
+            forcedSlot = proposedSlot;
         }
         end(Result.SKIPPED, "");
     }

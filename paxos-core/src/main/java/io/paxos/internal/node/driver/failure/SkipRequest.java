@@ -17,7 +17,7 @@ public record SkipRequest(
     public enum Scope {
         /** Skip this command, if that cannot remove an acknowledged one. */
         ONE,
-        /** Skip this command, and accept the risks that {@link Incident#risks} names. */
+        /** Skip this command despite its risks. The next skips of commands in the log wait for the same members no more. */
         FORCED,
         /** Like {@code ONE}, also for the next commands that throw an exception of the same class. */
         SERIES

@@ -317,7 +317,7 @@ public final class MemberDuties {
     public void endIteration(boolean isCrowded) {
         // Wait until all chosen slots are applied, so that callers get the results that precede the removal.
         // A removed node that waits at a failed command never applies them, so it answers at once.
-        boolean isCurrent = feed.applied() == feed.knownChosen();
+        boolean isCurrent = feed.isExhausted();
         boolean answersCallers = members.isOutsideMembership()
                 && (isCurrent || service.waitsAtCommand())
                 && replica.status().role() == ReplicaStatus.Role.REMOVED;
@@ -408,13 +408,12 @@ public final class MemberDuties {
         survey.begin(voters, receiver, clock.iterationMillis()).forEach(memberStates::ask);
     }
 
-    /** Returns the last applied slot of each member that has reported it recently. */
-    public Map<NodeId, Long> recentlyApplied() {
-        Map<NodeId, Long> applied = new TreeMap<>();
+    /** Returns the last applied slot of each directory that has reported it recently. */
+    public Map<MemberId, Long> recentlyApplied() {
+        Map<MemberId, Long> applied = new TreeMap<>();
         for (NodeId node : memberStates.recentSenders(clock.iterationMillis())) {
-            applied.put(
-                    node,
-                    Objects.requireNonNull(memberStates.reportOf(node)).state().applied());
+            MemberStates.Report report = Objects.requireNonNull(memberStates.reportOf(node));
+            applied.put(report.sender(), report.state().applied());
         }
         return applied;
     }

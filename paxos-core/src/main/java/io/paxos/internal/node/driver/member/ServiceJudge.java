@@ -109,10 +109,19 @@ public final class ServiceJudge {
         if (!disk.mayVote()) {
             return ServiceState.DISK_FULL;
         }
-        if (feed.knownChosen() < trimmedSlot || feed.applied() < floor.getAsLong()) {
+        if (needsSnapshot()) {
             return ServiceState.FETCHING_STATE;
         }
         return leaderMonitor.isKnown() ? stateWithLeader() : ServiceState.NO_LEADER;
+    }
+
+    private boolean needsSnapshot() {
+        return feed.knownChosen() < trimmedSlot || feed.applied() < floor.getAsLong();
+    }
+
+    /** Returns whether this node would need long to reach a new command. */
+    public boolean isFarBehind() {
+        return needsSnapshot() || lag.isLate();
     }
 
     private ServiceState stateWithLeader() {

@@ -43,7 +43,7 @@ final class UncertainVoters {
 
     /** Notifies the core of a history that it has missed, and of the end of the uncertainty. */
     void update() {
-        isUncertain &= feed.applied() < feed.knownChosen();
+        isUncertain &= !feed.isExhausted(); // Only a release that supports changes has learned a barred slot.
         MembershipHistory missed = isUncertain ? null : members.historyMissedByCore();
         if (missed != null) {
             core.stepAndDrain(new Event.MembershipApplied(missed));

@@ -20,6 +20,8 @@ import io.paxos.internal.node.driver.failure.SkipRequest.Outcome;
 import io.paxos.internal.node.driver.failure.SkipRequest.Result;
 import io.paxos.internal.node.driver.failure.SkipRequest.Scope;
 import io.paxos.internal.node.failure.ApplyFailure;
+import io.paxos.internal.node.failure.Attendance;
+import io.paxos.internal.node.failure.AttendanceNotice;
 import io.paxos.internal.node.failure.FailedCall;
 import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.OpenFailure;
@@ -48,7 +50,7 @@ class SkipRulesTest {
     private static final Skip CALL = new Skip(new Position(40, 0), 0, "");
     private static final SessionId SENDER = new SessionId(0, 7);
     private static final long SETTLE_MILLIS = 300;
-    private static final long FLOOR = 20;
+    private static final String SILENT = "not answered, and may have applied the command";
 
     private final ApplyFailure failure = new ApplyFailure(
             new FailedCall(CALL, FailedCall.Kind.COMMAND, List.of(), "x.Odd"), 1, sent(5, 0), true, true);
@@ -59,16 +61,21 @@ class SkipRulesTest {
     private final List<Outcome> outcomes = new ArrayList<>();
 
     private Incident incidentOf(ApplyFailure failed, boolean isAutomatic) {
-        return new Incident(new OpenFailure(failed, OpenFailure.Cause.THROWN, null, isAutomatic), MEMBERS, log);
+        return incidentOf(failed, Attendance.ALL_IN, isAutomatic);
+    }
+
+    private Incident incidentOf(ApplyFailure failed, Attendance atCall, boolean isAutomatic) {
+        var open = new OpenFailure(failed, OpenFailure.Cause.THROWN, null, atCall, isAutomatic);
+        return new Incident(open, MEMBERS, log);
     }
 
     private boolean isSkippedAutomatically(MembershipHistory members) {
         return new SkipProposer(SETTLE_MILLIS).isDue(automatic, members, 0);
     }
 
-    private void observe(Map<NodeId, Long> applied) {
-        incident.observe(applied, FLOOR);
-        automatic.observe(applied, FLOOR);
+    private void observe(Map<MemberId, Long> applied) {
+        incident.observe(applied);
+        automatic.observe(applied);
     }
 
     private static Command sent(long sequence, long acknowledgedBelow) {
@@ -116,7 +123,7 @@ class SkipRulesTest {
     @Test
     void theFailureOfEveryFullMemberSufficesButOnlyARequestOrTheSettingSkips() {
         failAll();
-        observe(Map.of(W.node(), 41L));
+        observe(Map.of(W, 41L));
 
         assertFalse(manual.isDue(incident, MEMBERS, 0));
         assertTrue(isSkippedAutomatically(MEMBERS));
@@ -146,40 +153,104 @@ class SkipRulesTest {
         var otherCall = new FailureNotice(FAILED, B, 1, new Skip(CALL.position(), 1, ""));
         var otherDirectory = new MemberId(B.node(), new Incarnation(23));
         choose(notice(FAILED, A, 1), otherCall.toCommand(), notice(FAILED, otherDirectory, 1), notice(FAILED, L, 1));
-        observe(Map.of(B.node(), 39L));
+        observe(Map.of(otherDirectory, 39L));
 
-        assertNeedsForce("[n2] has not answered, and may have applied the command", MEMBERS);
+        assertNeedsForce("[n2] has a new directory, and the old one may have applied the command", MEMBERS);
     }
 
-    private boolean isLimitSkipped(MembershipHistory members, Map<NodeId, Long> applied) {
-        var limit = new Incident(new OpenFailure(failure, OpenFailure.Cause.OVER_LIMIT, null, true), members, log);
-        limit.observe(applied, FLOOR);
-        return new SkipProposer(SETTLE_MILLIS).isDue(limit, members, 0);
+    private static Command out(MemberId member) {
+        return new AttendanceNotice.Out(member.node()).toCommand();
     }
 
-    @Test
-    void aLimitWaitsForAMajorityButNotForASilentMember() {
-        var third = new MemberId(new NodeId(5), new Incarnation(55));
-        var threeVoters = MembershipHistory.founded(
-                new Membership(1, List.of(A, B, third), List.of(L.node()), new QuorumSystem.Majority(), 8));
+    private static Command in(MemberId member, long boot) {
+        return new AttendanceNotice.In(member, boot).toCommand();
+    }
 
-        choose(notice(FAILED, A, 1));
-        assertFalse(isLimitSkipped(threeVoters, Map.of()));
-        assertTrue(isLimitSkipped(MEMBERS, Map.of()), "the witness completes the majority");
-
-        choose(notice(FAILED, B, 1));
-        assertTrue(isLimitSkipped(threeVoters, Map.of()));
-        assertFalse(isSkippedAutomatically(MEMBERS), "any other exception waits for the learner");
+    /** Returns the risks of a skip if these entries precede the command. */
+    private List<String> risksAfter(Command... before) {
+        Attendance atCall = Attendance.ALL_IN.in(List.of(before), Batch.NEW_FORMATS_LEVEL);
+        return incidentOf(failure, atCall, true).risks(MEMBERS);
     }
 
     @Test
-    void aLimitIsNotSkippedIfAMemberShowsThatTheBuildsMayDiffer() {
+    void aVoterAndALearnerThatWereOutAtTheCommandAreExcused() {
         choose(notice(FAILED, A, 1));
-        assertFalse(isLimitSkipped(MEMBERS, Map.of(B.node(), 40L)));
-        assertFalse(isLimitSkipped(MEMBERS, Map.of(L.node(), 40L)));
 
-        choose(notice(FAILED_IN_REPLAY, B, 2));
-        assertFalse(isLimitSkipped(MEMBERS, Map.of()));
+        assertEquals(List.of(), risksAfter(out(B), out(L)));
+        assertEquals(List.of("[n4] has " + SILENT), risksAfter(out(B)));
+        assertEquals(List.of("[n2] has " + SILENT), risksAfter(out(B), out(L), in(B, 2)));
+    }
+
+    @Test
+    void aMemberThatIsOutOnlyAfterTheCommandIsNotExcused() {
+        choose(notice(FAILED, A, 1), out(B));
+
+        assertEquals(List.of("[n2] has " + SILENT), risksAfter(out(L)));
+    }
+
+    @Test
+    void aMemberThatHasEnteredSinceTheCommandCountsAlsoIfItIsOutAgain() {
+        choose(notice(FAILED, A, 1), in(B, 2), in(L, 2));
+        choose(out(B), out(L));
+
+        assertEquals(List.of("[n2, n4] have " + SILENT), risksAfter(out(B), out(L)));
+    }
+
+    @Test
+    void theNewDirectoryOfANodeThatWasOutCountsInsteadOfTheLostOne() {
+        var replacement = new MemberId(B.node(), new Incarnation(23));
+        choose(notice(FAILED, A, 1), in(replacement, 1));
+        assertEquals(List.of("[n2] has " + SILENT), risksAfter(out(B), out(L)));
+
+        choose(notice(FAILED, replacement, 1));
+
+        assertEquals(List.of(), risksAfter(out(B), out(L)));
+    }
+
+    @Test
+    void aFailureInAReplayIsNewOnlyIfNoEarlierProcessHasEntered() {
+        choose(notice(FAILED, A, 1), in(B, 3), notice(FAILED_IN_REPLAY, B, 3));
+        assertEquals(List.of(), risksAfter(out(B), out(L)));
+
+        assertEquals(1, risksAfter(out(B), out(L), in(B, 2)).size());
+        choose(in(B, 2));
+        assertEquals(1, risksAfter(out(B), out(L)).size());
+    }
+
+    /** Forces the skip of slot 40 in slot 43 without B. Returns whether a later failure is then skipped without B. */
+    private boolean isSkippedAfterForce(long slot, boolean isNew, MemberId... failed) {
+        choose(notice(FAILED, A, 1), notice(FAILED, L, 1));
+        request(true);
+        assertTrue(manual.isDue(incident, MEMBERS, SETTLE_MILLIS));
+        manual.onProposed(43);
+        manual.onSkipped(failure);
+
+        var later = new Skip(new Position(slot, 1), 0, "");
+        for (MemberId member : failed) {
+            choose(new FailureNotice(FAILED, member, 1, later).toCommand());
+        }
+        var call = new FailedCall(later, FailedCall.Kind.COMMAND, List.of(), "x.Odd");
+        return manual.isDue(incidentOf(new ApplyFailure(call, 1, sent(6, 0), isNew, true), true), MEMBERS, 0);
+    }
+
+    @Test
+    void oneForceCoversTheCommandsThatWereInTheLog() {
+        assertTrue(isSkippedAfterForce(42, true, A, L));
+    }
+
+    @Test
+    void aForceCoversNoLaterCommand() {
+        assertFalse(isSkippedAfterForce(44, true, A, L));
+    }
+
+    @Test
+    void aForceGivesUpNoOtherMember() {
+        assertFalse(isSkippedAfterForce(42, true, A));
+    }
+
+    @Test
+    void aForceCoversNoCommandThatThisNodeMayHaveApplied() {
+        assertFalse(isSkippedAfterForce(42, false, A, L));
     }
 
     @Test
@@ -202,7 +273,7 @@ class SkipRulesTest {
     @Test
     void aRunningLearnerThatHasNotFailedNeedsForce() {
         choose(notice(FAILED, A, 1), notice(FAILED, B, 1));
-        observe(Map.of(L.node(), 39L));
+        observe(Map.of(L, 39L));
 
         assertNeedsForce("[n4] has no vote, and not failed at the command", MEMBERS);
     }
@@ -265,28 +336,6 @@ class SkipRulesTest {
     }
 
     @Test
-    void onlyAMemberThatIsFarBehindIsAskedForItsPromise() {
-        choose(notice(FAILED, A, 1));
-        observe(Map.of(B.node(), FLOOR, L.node(), FLOOR - 1, W.node(), 0L));
-        assertEquals(List.of(L.node()), incident.laggingMembers(MEMBERS));
-
-        observe(Map.of(B.node(), FLOOR - 1));
-
-        assertEquals(List.of(B.node()), incident.laggingMembers(MEMBERS));
-        assertNeverSkipped(
-                "[n2] has not reached the command. If such a voter makes no progress, stop it, and use force");
-    }
-
-    @Test
-    void noMemberIsAskedForItsPromiseAboutAMessage() {
-        var call = new FailedCall(CALL, FailedCall.Kind.MESSAGE, List.of(), "x.Odd");
-        Incident ofMessage = incidentOf(new ApplyFailure(call, 1, sent(5, 0), true, true), false);
-        ofMessage.observe(Map.of(B.node(), 0L), FLOOR);
-
-        assertEquals(List.of(), ofMessage.laggingMembers(MEMBERS));
-    }
-
-    @Test
     void aRefundIsNeverDroppedWithoutForce() {
         assertEquals(
                 List.of("the command is the refund of a refused message, which is then lost"),
@@ -318,7 +367,7 @@ class SkipRulesTest {
     @Test
     void aVoterThatHasNotReachedTheCommandIsAwaited() {
         choose(notice(FAILED, A, 1));
-        observe(Map.of(B.node(), 39L));
+        observe(Map.of(B, 39L));
 
         assertNeverSkipped("[n2] has answered, but not failed at the command");
     }
@@ -326,9 +375,9 @@ class SkipRulesTest {
     @Test
     void aVoterThatHasAppliedTheCommandIsRememberedWhenItStops() {
         choose(notice(FAILED, A, 1));
-        observe(Map.of(B.node(), 40L, W.node(), 40L));
+        observe(Map.of(B, 40L, W, 40L));
         assertTrue(incident.isOutvoted(MEMBERS));
-        observe(Map.of(W.node(), 40L));
+        observe(Map.of(W, 40L));
 
         assertFalse(incident.isOutvoted(MEMBERS));
         assertNeverSkipped("[n2] has applied the command, so the fault is local or not deterministic");
@@ -356,7 +405,7 @@ class SkipRulesTest {
     void aVoterThatAChangeIsRemovingStillCounts() {
         var withoutB = new Membership(2, List.of(A), List.of(), new QuorumSystem.Majority(), 8);
         choose(notice(FAILED, A, 1));
-        observe(Map.of(B.node(), 40L));
+        observe(Map.of(B, 40L));
 
         assertEquals(List.of(B.node()), incident.passedVoters(new MembershipHistory(1, 39, withoutB, 47, MEMBERSHIP)));
     }
@@ -364,7 +413,7 @@ class SkipRulesTest {
     @Test
     void aRequestIsNotRefusedWhileTheMemberThatHasPassedMayHaveSkipped() {
         failAll();
-        observe(Map.of(B.node(), 42L));
+        observe(Map.of(B, 42L));
         request(false);
 
         assertFalse(manual.isDue(incident, MEMBERS, SETTLE_MILLIS));

@@ -32,7 +32,7 @@ public final class TrimLimits {
         var node = new TurnedNode(
                 log,
                 log.recover(self, 1),
-                new RestorePoint(knownChosen, 0, 0, null, false, 0),
+                new RestorePoint(knownChosen, 0, 0),
                 FoundingPlan.of(history.current()),
                 StartMode.FOUND,
                 DriverOptions.of(Timing.DEFAULT, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000),

@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver.failure;
+
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.MemberAddress;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.DriverPorts;
+import io.paxos.internal.node.driver.EffectExecutor;
+import io.paxos.internal.node.driver.LeaderMonitor;
+import io.paxos.internal.node.driver.PauseAwareClock;
+import io.paxos.internal.node.driver.member.MemberDuties;
+import io.paxos.internal.node.failure.Attendance;
+import io.paxos.internal.node.failure.AttendanceNotice;
+import io.paxos.internal.protocol.Event;
+import io.paxos.internal.protocol.HostView;
+import io.paxos.internal.protocol.MemberProgress;
+import io.paxos.internal.protocol.Replica;
+import io.paxos.internal.protocol.Timing;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Lets a leader take absent members out, ahead of the next commands. So an idle log gets no entry, and a sleeping group
+ * does not wake. A wrong suspicion is safe, and costs the member one round trip.
+ *
+ * <p>While a member is out, the leader also records how far it has applied the log. The member can then apply the log
+ * while it fetches the rest.
+ *
+ * <p>Used only by the driver's thread.
+ */
+public final class AbsentMembers {
+
+    /** A {@code Passed} follows the previous one by at least this number of slots. */
+    private static final int PASSED_SLOTS_MIN = 16;
+
+    /** What this node has noticed of another member. */
+    private static final class Contact {
+        private long heardMillis = Long.MIN_VALUE / 2;
+        private long outAtMillis = Long.MIN_VALUE;
+    }
+
+    private final MemberId self;
+    private final Replica replica;
+    private final EffectExecutor core;
+    private final PauseAwareClock clock;
+    private final LeaderMonitor leaderMonitor;
+    private final ApplyFeed feed;
+    private final DriverPorts ports;
+    private final Timing timing;
+    private final MemberDuties duties;
+    private final OwnAttendance attendance;
+    private final Supplier<HostView> view;
+    private final Map<NodeId, Contact> contacts = new HashMap<>();
+
+    private long checkAtMillis = Long.MIN_VALUE;
+    private long checkedLeadershipMillis;
+    private long passedSlot;
+
+    public AbsentMembers(
+            MemberId self,
+            Replica replica,
+            EffectExecutor core,
+            PauseAwareClock clock,
+            LeaderMonitor leaderMonitor,
+            ApplyFeed feed,
+            DriverPorts ports,
+            Timing timing,
+            MemberDuties duties,
+            OwnAttendance attendance,
+            Supplier<HostView> view) {
+        this.self = self;
+        this.replica = replica;
+        this.core = core;
+        this.clock = clock;
+        this.leaderMonitor = leaderMonitor;
+        this.feed = feed;
+        this.ports = ports;
+        this.timing = timing;
+        this.duties = duties;
+        this.attendance = attendance;
+        this.view = view;
+    }
+
+    public void onFrame(NodeId sender) {
+        Contact contact = contacts.get(sender);
+        if (contact == null && duties.members().others().contains(sender)) {
+            contact = contactOf(sender);
+        }
+        if (contact != null) {
+            contact.heardMillis = clock.coreMillis();
+        }
+    }
+
+    private Contact contactOf(NodeId member) {
+        return contacts.computeIfAbsent(member, _ -> new Contact());
+    }
+
+    /** Reports that a process has ended or begun, so that the next command waits for no check. */
+    public void onPeerChanged() {
+        checkAtMillis = Long.MIN_VALUE;
+    }
+
+    /** Call this before commands reach the core. It checks the members once per heartbeat interval. */
+    public void beforeCommands() {
+        long nowMillis = clock.coreMillis();
+        boolean isNewLeader = checkedLeadershipMillis != leaderMonitor.changedMillis();
+        if (!leaderMonitor.isSelfLeading() || (nowMillis < checkAtMillis && !isNewLeader)) {
+            return;
+        }
+        checkAtMillis = nowMillis + timing.heartbeatMillis();
+        checkedLeadershipMillis = leaderMonitor.changedMillis();
+        List<Command> notices = core.proposesNewFormats() ? dueNotices(nowMillis) : List.of();
+        if (!notices.isEmpty()) {
+            core.stepAndDrain(new Event.CommandsSubmitted(notices));
+        }
+    }
+
+    private List<Command> dueNotices(long nowMillis) {
+        List<Command> notices = new ArrayList<>(0);
+        List<NodeId> others = duties.members().others();
+        contacts.keySet().retainAll(others);
+        boolean isAnyOut = false;
+        for (NodeId node : others) {
+            Contact contact = contactOf(node);
+            if (attendance.ofAll().isOut(node)) {
+                isAnyOut = true;
+                contact.outAtMillis = Long.MIN_VALUE;
+            } else if (nowMillis >= contact.outAtMillis && isAbsent(node, contact)) {
+                contact.outAtMillis = nowMillis + timing.electionTimeoutMaxMillis();
+                notices.add(new AttendanceNotice.Out(node).toCommand());
+            }
+        }
+        // A witness passes a command without a call, and so also one that is still to be skipped.
+        if ((isAnyOut || !notices.isEmpty()) && !self.isWitness() && feed.applied() >= passedSlot + PASSED_SLOTS_MIN) {
+            passedSlot = feed.applied();
+            notices.add(new AttendanceNotice.Passed(passedSlot).toCommand());
+        }
+        return notices;
+    }
+
+    private boolean isAbsent(NodeId node, Contact contact) {
+        Membership members = duties.members().history().current();
+        List<MemberId> asVoter = members.voters().stream()
+                .filter(voter -> voter.node().equals(node))
+                .toList();
+        if (asVoter.stream().anyMatch(MemberId::isWitness)) {
+            return false;
+        }
+        Attendance known = attendance.ofAll();
+        List<MemberId> awaited = known.isMarked(node) ? known.directoriesOf(node) : asVoter;
+        return !ports.isReachable(node) || hasLostOneOf(awaited, node) || isSilent(node, contact, !asVoter.isEmpty());
+    }
+
+    private boolean hasLostOneOf(List<MemberId> directories, NodeId node) {
+        return ports.peers()
+                .connectionTo(node)
+                .map(MemberAddress::member)
+                .filter(running -> !directories.stream().allMatch(running::equals))
+                .isPresent();
+    }
+
+    private boolean isSilent(NodeId node, Contact contact, boolean isVoter) {
+        HostView host = view.get();
+        long silentMillis = clock.coreMillis() - contact.heardMillis;
+        if (silentMillis < host.load().stretch(timing.electionTimeoutMinMillis())) {
+            return false;
+        }
+        long silentMillisMax = host.load().stretch(timing.electionTimeoutMaxMillis());
+        for (MemberProgress progress : replica.memberProgress()) {
+            if (progress.node().equals(node)) {
+                return Math.min(silentMillis, progress.silentMillis()) >= silentMillisMax;
+            }
+        }
+        // Followers exchange no messages, so a new leader gives a member time, unless it has missed that one before.
+        boolean wasMissed = host.lacksBeats()
+                ? node.equals(leaderMonitor.lastOtherLeader())
+                : isVoter && !host.claims().containsKey(node);
+        return wasMissed
+                || Math.min(silentMillis, clock.coreMillis() - leaderMonitor.changedMillis()) >= silentMillisMax;
+    }
+}

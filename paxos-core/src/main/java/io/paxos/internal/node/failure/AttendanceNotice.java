@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.failure;
+
+import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.base.FieldBuffer;
+import io.paxos.internal.model.Command;
+import io.paxos.internal.model.Slots;
+import io.paxos.message.MalformedFrameException;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
+import io.paxos.model.SessionId;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An entry of the log that changes or concerns the {@link Attendance}. It is the payload of a {@code NO_OP}.
+ *
+ * <pre>
+ *   out     16 u8 | node u32
+ *   in      17 u8 | node u32 | incarnation u64 | boot u64
+ *   passed  18 u8 | slot u64
+ * </pre>
+ */
+public sealed interface AttendanceNotice {
+
+    // Lower codes belong to FailureNotice.
+    int OUT = 16;
+    int IN = 17;
+    int PASSED = 18;
+
+    /** All directories of the node are out, from this slot on. */
+    record Out(NodeId node) implements AttendanceNotice {}
+
+    /** The directory is in, from this slot on. Its process may also apply all earlier slots. */
+    record In(MemberId member, long boot) implements AttendanceNotice {}
+
+    /** A leader has applied the log up to the slot. So each skip of a call in that part precedes this entry. */
+    record Passed(long slot) implements AttendanceNotice {}
+
+    default Command toCommand() {
+        return new Command(
+                Command.Kind.NO_OP,
+                SessionId.NONE,
+                0,
+                0,
+                0,
+                writeTo(FieldBuffer.empty()).toArray());
+    }
+
+    private FieldBuffer writeTo(FieldBuffer fields) {
+        return switch (this) {
+            case Out out -> fields.putByte(OUT).putNode(out.node);
+            case In in -> write(in, fields.putByte(IN));
+            case Passed passed -> fields.putByte(PASSED).putLong(passed.slot);
+        };
+    }
+
+    static FieldBuffer write(In entry, FieldBuffer fields) {
+        return fields.putNode(entry.member.node())
+                .putLong(entry.member.incarnation().bits())
+                .putLong(entry.boot);
+    }
+
+    static In readIn(FieldBuffer fields) {
+        return new In(new MemberId(fields.getNode(), new Incarnation(fields.getLong())), fields.getLong());
+    }
+
+    /** Returns null for any other command. */
+    static @Nullable AttendanceNotice in(Command command) {
+        if (command.kind() != Command.Kind.NO_OP || command.payload().length == 0 || command.payload()[0] < OUT) {
+            return null;
+        }
+        try {
+            return FieldBuffer.read(ByteBuffer.wrap(command.payload()), AttendanceNotice::read);
+        } catch (MalformedFrameException otherPayload) {
+            return null;
+        }
+    }
+
+    private static AttendanceNotice read(FieldBuffer fields) {
+        return switch ((int) AllowedRange.require("code", fields.getByte(), OUT, PASSED)) {
+            case OUT -> new Out(fields.getNode());
+            case IN -> readIn(fields);
+            default -> new Passed(AllowedRange.require("slot", fields.getLong(), 0, Slots.MAX));
+        };
+    }
+}

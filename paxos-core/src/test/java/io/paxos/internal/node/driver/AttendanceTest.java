@@ -1,0 +1,296 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.node.driver;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.internal.message.FrameFormat;
+import io.paxos.internal.message.Message;
+import io.paxos.internal.node.driver.failure.FailureView;
+import io.paxos.internal.node.driver.failure.SkipRequest;
+import io.paxos.internal.node.failure.AttendanceNotice;
+import io.paxos.internal.node.failure.FailurePolicy;
+import io.paxos.internal.protocol.ProtocolLimits;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** Three voters skip each command that begins with "bad". Their transports report every peer as reachable. */
+class AttendanceTest {
+
+    private final TurnedCluster cluster = new TurnedCluster(
+            3,
+            DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000)
+                    .with(FailurePolicy.SKIP));
+    private final TurnedNode leader = switchFormats(cluster);
+    private final TurnedNode absent = cluster.followers().get(0);
+    private final int number = absent.self.node().number();
+
+    AttendanceTest() {
+        cluster.nodes.forEach(node -> node.machine = AttendanceTest::unlessBad);
+        cluster.run(500);
+    }
+
+    private static TurnedNode switchFormats(TurnedCluster nodes) {
+        nodes.nodes.forEach(AttendanceTest::connect);
+        return nodes.settle();
+    }
+
+    private static TurnedNode connect(TurnedNode node) {
+        node.driver.formats().connect(node.apply.state()::usesNewFormats, null);
+        return node;
+    }
+
+    private static byte[] unlessBad(byte[] command) {
+        if (TurnedNode.text(command).startsWith("bad")) {
+            throw new IllegalStateException("a bug of the application");
+        }
+        return command;
+    }
+
+    private void awaitApplied(TurnedNode node, String command) {
+        cluster.runUntil(node.self + " applies " + command, () -> node.applied().contains(command));
+    }
+
+    private void sendBadAndGood(TurnedNode sender, String good) {
+        sender.submit("bad", 20_000);
+        sender.submit(good, 20_000);
+        awaitApplied(sender, good);
+    }
+
+    private void stopForASecond() {
+        cluster.down.add(number);
+        cluster.run(1_000);
+    }
+
+    private boolean isOut(TurnedNode node) {
+        return leader.driver.attendance().ofAll().isOut(node.self);
+    }
+
+    @Test
+    void anIdleLogGetsNoEntryAndTheFirstCommandNeedsNoSilentMember() {
+        long slot = leader.apply.applied();
+        stopForASecond();
+        assertEquals(slot, leader.apply.applied());
+
+        sendBadAndGood(leader, "good");
+
+        assertEquals(List.of("good"), leader.applied());
+    }
+
+    @Test
+    void aForwardedCommandNeedsNoSilentMember() {
+        stopForASecond();
+
+        sendBadAndGood(cluster.followers().get(0), "good");
+
+        assertTrue(isOut(absent));
+    }
+
+    @Test
+    void aNewLeaderDoesNotWaitForTheOneThatItHasReplaced() {
+        cluster.down.add(leader.self.node().number());
+        cluster.run(200);
+
+        sendBadAndGood(absent, "good");
+
+        assertEquals(List.of("good"), absent.applied());
+    }
+
+    @Test
+    void anUnreachableMemberIsOutAtOnce() {
+        cluster.down.add(number);
+        leader.reachable = peer -> peer.number() != number;
+
+        sendBadAndGood(leader, "good");
+
+        assertTrue(isOut(absent));
+    }
+
+    @Test
+    void aClosingMemberIsOutBeforeItEnds() {
+        var hasLeft = new AtomicBoolean();
+        absent.driver.attendance().leave(() -> hasLeft.set(true));
+        cluster.runUntil("it has left", hasLeft::get);
+        cluster.down.add(number);
+
+        sendBadAndGood(leader, "good");
+
+        assertTrue(isOut(absent));
+    }
+
+    @Test
+    void aClosingMemberFirstTriesTheCommandsBeforeItsEntry() {
+        var hasLeft = new AtomicBoolean();
+        absent.applyStuck = true;
+        leader.submit("bad", 20_000);
+        leader.submit("good", 20_000);
+        cluster.run(100);
+        absent.driver.attendance().leave(() -> hasLeft.set(true));
+        cluster.run(300);
+        assertFalse(hasLeft.get());
+
+        absent.applyStuck = false;
+        cluster.runUntil("it has left", hasLeft::get);
+        cluster.down.add(number);
+
+        awaitApplied(leader, "good");
+    }
+
+    /** Only the log tells the corrected build of the skip. */
+    @Test
+    void aMemberThatIsOutVotesForACommandButAppliesItOnlyAfterItHasReadTheSkip() {
+        absent.machine = command -> command;
+        cluster.lost = sent -> sent.frame().sender().equals(absent.self);
+        cluster.run(1_000);
+
+        sendBadAndGood(leader, "good");
+        cluster.run(500);
+        assertEquals(List.of(), absent.applied());
+
+        cluster.lost = sent -> sent.frame().message() instanceof Message.StoredSkips;
+        awaitApplied(absent, "good");
+        assertEquals(List.of("good"), absent.applied());
+        assertFalse(isOut(absent));
+    }
+
+    @Test
+    void aMemberThatIsOutAppliesWhatTheLeaderHasPassed() {
+        absent.machine = command -> command;
+        cluster.lost = sent -> sent.frame().sender().equals(absent.self);
+        cluster.run(1_000);
+
+        sendBadAndGood(leader, "first");
+        for (int i = 0; i < 40; i++) {
+            leader.submit("more", 5_000);
+            cluster.run(50);
+        }
+
+        assertEquals("first", absent.applied().get(0));
+        assertTrue(isOut(absent));
+    }
+
+    @Test
+    void aMemberThatIsOutAppliesNothingThatTheLeaderHasNotPassed() {
+        absent.machine = command -> command;
+        cluster.lost = sent -> sent.frame().sender().equals(absent.self);
+        cluster.run(1_000);
+        for (int i = 0; i < 40; i++) {
+            leader.submit("more", 5_000);
+            cluster.run(30);
+        }
+        leader.applyStuck = true;
+        leader.submit("bad", 20_000);
+        cluster.run(200);
+
+        var passed = new AttendanceNotice.Passed(leader.apply.applied());
+        leader.driver.submitForClients(List.of(passed.toCommand()));
+        cluster.run(500);
+
+        assertEquals(Collections.nCopies(40, "more"), absent.applied());
+    }
+
+    @Test
+    void aMemberThatHasEnteredAgainCounts() {
+        stopForASecond();
+        sendBadAndGood(leader, "first");
+        TurnedNode corrected = connect(cluster.restart(number, 2));
+        corrected.machine = command -> command;
+        cluster.runUntil("it has entered", () -> !isOut(corrected));
+
+        leader.submit("bad", 20_000);
+        awaitApplied(corrected, "bad");
+        cluster.run(3_000);
+
+        assertEquals(List.of("first", "bad"), corrected.applied());
+        assertTrue(leader.driver.failures().view().isLocal());
+    }
+
+    @Test
+    void aMemberEntersOnlyWhenItHasCaughtUp() {
+        stopForASecond();
+        for (int i = 0; i < 40; i++) {
+            leader.submit("more", 5_000);
+            cluster.run(50);
+        }
+        TurnedNode slow = connect(cluster.restart(number, 2));
+        slow.machine = AttendanceTest::unlessBad;
+        slow.applyStuck = true;
+        cluster.run(1_000);
+
+        sendBadAndGood(leader, "good");
+
+        assertTrue(isOut(slow));
+    }
+
+    @Test
+    void aMemberWhoseStateMachineHangsTakesItselfOut() {
+        absent.applyStuck = true;
+        leader.submit("first", 5_000);
+        cluster.run(12_000);
+
+        sendBadAndGood(leader, "good");
+
+        assertTrue(isOut(absent));
+    }
+
+    @Test
+    void aLostDiskNeedsNoForce() {
+        stopForASecond();
+        sendBadAndGood(leader, "first");
+        TurnedNode empty = connect(cluster.join(number));
+        empty.machine = AttendanceTest::unlessBad;
+
+        for (int i = 0; i < 20; i++) {
+            sendBadAndGood(leader, "good " + i);
+        }
+
+        awaitApplied(empty, "good 19");
+        assertEquals(leader.applied(), empty.applied());
+    }
+
+    @Test
+    void oneForceEndsTheWaitForAMemberThatHasFailedInTheSameMoment() {
+        cluster.down.add(number);
+        for (int i = 0; i < 5; i++) {
+            leader.submit("bad " + i, 60_000);
+        }
+        leader.submit("good", 60_000);
+        cluster.run(5_000);
+        assertEquals(List.of(), leader.applied());
+        leader.submit("bad later", 60_000);
+        leader.submit("last", 60_000);
+
+        FailureView view = leader.driver.failures().view();
+        List<SkipRequest.Outcome> outcomes = new ArrayList<>();
+        leader.driver
+                .failures()
+                .skip(new SkipRequest(
+                        view.failure().position(),
+                        view.failure().checksumText(),
+                        SkipRequest.Scope.FORCED,
+                        5_000,
+                        outcomes::add));
+        awaitApplied(leader, "last");
+
+        assertEquals(List.of(new SkipRequest.Outcome(SkipRequest.Result.SKIPPED, "")), outcomes);
+        assertEquals(List.of("good", "last"), leader.applied());
+    }
+
+    /** Version 0.6 ignores the entry, and would apply a command that the others skip. */
+    @Test
+    void noMemberIsOutBeforeTheSwitch() {
+        var mixed = new TurnedCluster(3);
+        mixed.nodes.forEach(node -> node.frameVersions = _ -> FrameFormat.NEW_FORMATS_VERSION - 1);
+        TurnedNode first = switchFormats(mixed);
+        TurnedNode stuck = mixed.followers().get(0);
+        stuck.applyStuck = true;
+        first.submit("first", 5_000);
+        mixed.run(12_000);
+
+        assertEquals(List.of(), first.driver.attendance().ofAll().marked());
+    }
+}
