@@ -277,7 +277,8 @@ public final class Driver {
                 leaderMonitor,
                 feed,
                 ports,
-                timing,
+                options,
+                snapshots.saver()::floor,
                 duties,
                 attendance,
                 () -> tickPort().view());

@@ -119,8 +119,7 @@ final class MessageRouter {
         } else if (message instanceof Message.StoredSkips stored) {
             failures.skips().onMessage(from.node(), stored);
         } else if (message instanceof Message.Forward forward) {
-            absences.beforeCommands();
-            core.stepAndDrain(new Event.MessageArrived(from, time.takeTime(forward)));
+            onForward(from, forward);
         } else if (message instanceof Message.ClockReading reading) {
             time.onReading(from.node(), reading);
         } else if (message instanceof Message.Receiving) {
@@ -139,6 +138,13 @@ final class MessageRouter {
                 commandFeeder.onForwardRefused();
             }
             core.stepAndDrain(new Event.MessageArrived(from, message));
+        }
+    }
+
+    private void onForward(MemberId from, Message.Forward forward) {
+        if (!absences.isEarlyEntry(forward)) {
+            absences.beforeCommands();
+            core.stepAndDrain(new Event.MessageArrived(from, time.takeTime(forward)));
         }
     }
 

@@ -6,6 +6,7 @@ import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.node.failure.AttendanceNotice.In;
 import io.paxos.internal.node.failure.AttendanceNotice.Out;
+import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.io.DataOutput;
@@ -29,7 +30,21 @@ import java.util.stream.Stream;
  * @param entries for each directory of those nodes that is in, the earliest process that has entered since the last
  *     {@link Out}
  */
-public record Attendance(List<NodeId> marked, List<In> entries) {
+public record Attendance(List<NodeId> marked, List<Entrant> entries) {
+
+    /** A process that has brought its directory in. */
+    public record Entrant(MemberId member, long boot) {
+
+        FieldBuffer writeTo(FieldBuffer fields) {
+            return fields.putNode(member.node())
+                    .putLong(member.incarnation().bits())
+                    .putLong(boot);
+        }
+
+        static Entrant readFrom(FieldBuffer fields) {
+            return new Entrant(new MemberId(fields.getNode(), new Incarnation(fields.getLong())), fields.getLong());
+        }
+    }
 
     /** The attendance at the start of a log. */
     public static final Attendance ALL_IN = new Attendance(List.of(), List.of());
@@ -53,7 +68,7 @@ public record Attendance(List<NodeId> marked, List<In> entries) {
             if (notice instanceof Out out && featureLevel == Batch.NEW_FORMATS_LEVEL) {
                 next = next.without(out.node());
             } else if (notice instanceof In entry) {
-                next = next.with(entry);
+                next = next.with(entry.entrant());
             }
         }
         return next;
@@ -68,12 +83,13 @@ public record Attendance(List<NodeId> marked, List<In> entries) {
     }
 
     /** Returns the attendance after the entry. */
-    public Attendance with(In entry) {
+    public Attendance with(Entrant entry) {
         MemberId member = entry.member();
         if (!isMarked(member.node()) || firstBootOf(member) <= entry.boot()) {
             return this;
         }
-        Stream<In> others = entries.stream().filter(other -> !other.member().equals(member));
+        Stream<Entrant> others =
+                entries.stream().filter(other -> !other.member().equals(member));
         return new Attendance(marked, Stream.concat(others, Stream.of(entry)).toList());
     }
 
@@ -93,7 +109,7 @@ public record Attendance(List<NodeId> marked, List<In> entries) {
     /** Returns the directories of a marked node that are in. */
     public List<MemberId> directoriesOf(NodeId node) {
         return entries.stream()
-                .map(In::member)
+                .map(Entrant::member)
                 .filter(member -> member.node().equals(node))
                 .toList();
     }
@@ -112,7 +128,7 @@ public record Attendance(List<NodeId> marked, List<In> entries) {
     public void writeSection(DataOutput out) throws IOException {
         if (!marked.isEmpty()) {
             FieldBuffer fields = FieldBuffer.empty();
-            fields.putList(marked, fields::putNode).putList(entries, entry -> AttendanceNotice.write(entry, fields));
+            fields.putList(marked, fields::putNode).putList(entries, entry -> entry.writeTo(fields));
             TableSection.write(MARKER, fields.toArray(), out);
         }
     }
@@ -125,7 +141,6 @@ public record Attendance(List<NodeId> marked, List<In> entries) {
                 : SkipCodec.readAll(
                         section,
                         fields -> new Attendance(
-                                fields.getList(fields::getNode),
-                                fields.getList(() -> AttendanceNotice.readIn(fields))));
+                                fields.getList(fields::getNode), fields.getList(() -> Entrant.readFrom(fields))));
     }
 }

@@ -6,8 +6,6 @@ import io.paxos.internal.base.FieldBuffer;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.Slots;
 import io.paxos.message.MalformedFrameException;
-import io.paxos.model.Incarnation;
-import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import io.paxos.model.SessionId;
 import java.nio.ByteBuffer;
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   out     16 u8 | node u32
- *   in      17 u8 | node u32 | incarnation u64 | boot u64
+ *   in      17 u8 | node u32 | incarnation u64 | boot u64 | read slot u64
  *   passed  18 u8 | slot u64
  * </pre>
  */
@@ -32,8 +30,12 @@ public sealed interface AttendanceNotice {
     /** All directories of the node are out, from this slot on. */
     record Out(NodeId node) implements AttendanceNotice {}
 
-    /** The directory is in, from this slot on. Its process may also apply all earlier slots. */
-    record In(MemberId member, long boot) implements AttendanceNotice {}
+    /**
+     * The directory is in, from this slot on. Its process may also apply all earlier slots.
+     *
+     * @param readSlot how far the sender has read the log. Only the leader uses it, before it proposes the entry
+     */
+    record In(Attendance.Entrant entrant, long readSlot) implements AttendanceNotice {}
 
     /** A leader has applied the log up to the slot. So each skip of a call in that part precedes this entry. */
     record Passed(long slot) implements AttendanceNotice {}
@@ -51,19 +53,9 @@ public sealed interface AttendanceNotice {
     private FieldBuffer writeTo(FieldBuffer fields) {
         return switch (this) {
             case Out out -> fields.putByte(OUT).putNode(out.node);
-            case In in -> write(in, fields.putByte(IN));
+            case In in -> in.entrant.writeTo(fields.putByte(IN)).putLong(in.readSlot);
             case Passed passed -> fields.putByte(PASSED).putLong(passed.slot);
         };
-    }
-
-    static FieldBuffer write(In entry, FieldBuffer fields) {
-        return fields.putNode(entry.member.node())
-                .putLong(entry.member.incarnation().bits())
-                .putLong(entry.boot);
-    }
-
-    static In readIn(FieldBuffer fields) {
-        return new In(new MemberId(fields.getNode(), new Incarnation(fields.getLong())), fields.getLong());
     }
 
     /** Returns null for any other command. */
@@ -81,8 +73,12 @@ public sealed interface AttendanceNotice {
     private static AttendanceNotice read(FieldBuffer fields) {
         return switch ((int) AllowedRange.require("code", fields.getByte(), OUT, PASSED)) {
             case OUT -> new Out(fields.getNode());
-            case IN -> readIn(fields);
-            default -> new Passed(AllowedRange.require("slot", fields.getLong(), 0, Slots.MAX));
+            case IN -> new In(Attendance.Entrant.readFrom(fields), readSlotFrom(fields));
+            default -> new Passed(readSlotFrom(fields));
         };
+    }
+
+    private static long readSlotFrom(FieldBuffer fields) {
+        return AllowedRange.require("slot", fields.getLong(), 0, Slots.MAX);
     }
 }

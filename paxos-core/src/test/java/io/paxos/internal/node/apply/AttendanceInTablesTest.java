@@ -32,7 +32,7 @@ class AttendanceInTablesTest {
     private static final MemberId SELF = new MemberId(new NodeId(1), new Incarnation(11));
     private static final MemberId OTHER = new MemberId(new NodeId(2), new Incarnation(12));
     private static final AttendanceNotice OUT = new AttendanceNotice.Out(OTHER.node());
-    private static final AttendanceNotice IN = new AttendanceNotice.In(OTHER, 3);
+    private static final AttendanceNotice IN = new AttendanceNotice.In(new Attendance.Entrant(OTHER, 3), 40);
 
     private static LogApplier newLog() {
         return Appliers.of(StateMachineAdapter.of(_ -> new byte[0], Path.of("unused")), SessionId.ofNode(SELF), 1);

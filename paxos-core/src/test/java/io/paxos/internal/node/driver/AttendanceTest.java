@@ -9,6 +9,7 @@ import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.failure.SkipRequest;
+import io.paxos.internal.node.failure.Attendance;
 import io.paxos.internal.node.failure.AttendanceNotice;
 import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.protocol.ProtocolLimits;
@@ -224,6 +225,23 @@ class AttendanceTest {
         sendBadAndGood(leader, "good");
 
         assertTrue(isOut(slow));
+    }
+
+    @Test
+    void theLeaderRefusesAnEntryThatRestsOnOldMessages() {
+        stopForASecond();
+        for (int i = 0; i < 2 * ProtocolLimits.DEFAULT.inFlightSlotsMax() + 100; i++) {
+            leader.submit("more", 5_000);
+            cluster.run(30);
+        }
+        var entry = new AttendanceNotice.In(new Attendance.Entrant(absent.self, 1), absent.apply.applied());
+        cluster.lost = sent -> sent.to().number() == number;
+        cluster.down.remove(number);
+
+        absent.driver.submitForClients(List.of(entry.toCommand()));
+        cluster.run(50);
+
+        assertTrue(isOut(absent));
     }
 
     @Test

@@ -69,6 +69,7 @@ public final class SimulatedStore implements DiskApplication {
     private byte @Nullable [] openImage;
     private final List<Entry> openEntries = new ArrayList<>();
     private @Nullable Position lastPosition;
+    private @Nullable Position committedPosition;
 
     SimulatedStore(TracedApplication application, SimulatedNode node, SimulatedCluster cluster) {
         this.application = application;
@@ -114,6 +115,7 @@ public final class SimulatedStore implements DiskApplication {
         StorageIo.readFully(opened, directory + FILE, content, 0);
         image = null;
         lastPosition = null;
+        committedPosition = null;
         entries.clear();
         metadata.clear();
         content.flip();
@@ -144,6 +146,7 @@ public final class SimulatedStore implements DiskApplication {
         metadata.putAll(commit.metadata());
         metadata.values().removeIf(value -> value.length == 0);
         lastPosition = commit.lastPosition();
+        committedPosition = lastPosition;
     }
 
     private StorageFile requireOpen() {
@@ -259,15 +262,18 @@ public final class SimulatedStore implements DiskApplication {
         requireOpen().force();
     }
 
-    /** The simulator runs no other step during a commit, so the machine has the committed state. */
+    /** The machine has the committed state, unless a failed command has interrupted its batch. */
     @Override
     public void checkpoint(String emptyDirectory) throws IOException {
         requireOpen();
+        var committed = new StoreCommit(image, entries, metadata, committedPosition);
         StoreCommit all;
         try {
-            all = new StoreCommit(application.snapshotBytes(), List.of(), metadata, lastPosition);
+            all = openEntries.isEmpty()
+                    ? new StoreCommit(application.snapshotBytes(), List.of(), metadata, lastPosition)
+                    : committed;
         } catch (UnsupportedOperationException noSnapshots) {
-            all = new StoreCommit(image, entries, metadata, lastPosition);
+            all = committed;
         }
         StorageIo.writeFully(tree.create(emptyDirectory + FILE), ByteBuffer.wrap(all.encode()), 0);
     }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.failure;
 
+import io.paxos.internal.message.Message;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.ApplyFeed;
+import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.DriverPorts;
 import io.paxos.internal.node.driver.EffectExecutor;
 import io.paxos.internal.node.driver.LeaderMonitor;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -53,6 +56,8 @@ public final class AbsentMembers {
     private final ApplyFeed feed;
     private final DriverPorts ports;
     private final Timing timing;
+    private final long lagSlotsMax;
+    private final LongSupplier floor;
     private final MemberDuties duties;
     private final OwnAttendance attendance;
     private final Supplier<HostView> view;
@@ -70,7 +75,8 @@ public final class AbsentMembers {
             LeaderMonitor leaderMonitor,
             ApplyFeed feed,
             DriverPorts ports,
-            Timing timing,
+            DriverOptions options,
+            LongSupplier floor,
             MemberDuties duties,
             OwnAttendance attendance,
             Supplier<HostView> view) {
@@ -81,7 +87,9 @@ public final class AbsentMembers {
         this.leaderMonitor = leaderMonitor;
         this.feed = feed;
         this.ports = ports;
-        this.timing = timing;
+        this.timing = options.timing();
+        this.lagSlotsMax = OwnAttendance.NEAR_SLOTS + 2L * options.limits().inFlightSlotsMax();
+        this.floor = floor;
         this.duties = duties;
         this.attendance = attendance;
         this.view = view;
@@ -104,6 +112,16 @@ public final class AbsentMembers {
     /** Reports that a process has ended or begun, so that the next command waits for no check. */
     public void onPeerChanged() {
         checkAtMillis = Long.MIN_VALUE;
+    }
+
+    /**
+     * Returns whether the message lets a member enter that still lags. After a pause, old messages can make it believe
+     * that it has caught up. It tries again later.
+     */
+    public boolean isEarlyEntry(Message.Forward forward) {
+        return forward.commands().size() == 1
+                && AttendanceNotice.in(forward.commands().getFirst()) instanceof AttendanceNotice.In entry
+                && entry.readSlot() < Math.max(floor.getAsLong(), feed.knownChosen() - lagSlotsMax);
     }
 
     /** Call this before commands reach the core. It checks the members once per heartbeat interval. */

@@ -34,7 +34,7 @@ final class LogAfterFailure {
     private final TreeMap<Skip, List<FailureNotice>> notices = new TreeMap<>(Skip.CALL_ORDER);
 
     /** The entries of directories, by their slots. */
-    private final TreeMap<Long, List<AttendanceNotice.In>> entries = new TreeMap<>();
+    private final TreeMap<Long, List<Attendance.Entrant>> entries = new TreeMap<>();
 
     private final SkipSet decisions = new SkipSet();
     private final Map<Sender, Acknowledgement> acknowledgements = new LinkedHashMap<>();
@@ -77,7 +77,7 @@ final class LogAfterFailure {
         for (Command command : Batch.decode(chosen.value()).commands()) {
             FailureNotice notice = FailureNotice.in(command);
             if (AttendanceNotice.in(command) instanceof AttendanceNotice.In entry) {
-                entries.computeIfAbsent(lastSlot, _ -> new ArrayList<>(1)).add(entry);
+                entries.computeIfAbsent(lastSlot, _ -> new ArrayList<>(1)).add(entry.entrant());
             } else if (notice != null) {
                 List<FailureNotice> ofCall = notices.computeIfAbsent(notice.call(), call -> new ArrayList<>());
                 if (!ofCall.contains(notice)) {
@@ -102,8 +102,8 @@ final class LogAfterFailure {
     /** Adds each directory that has entered after the failed slot. It counts even if it is out again. */
     Attendance addEntriesTo(Attendance atFailure) {
         Attendance all = atFailure;
-        for (List<AttendanceNotice.In> ofSlot : entries.values()) {
-            for (AttendanceNotice.In entry : ofSlot) {
+        for (List<Attendance.Entrant> ofSlot : entries.values()) {
+            for (Attendance.Entrant entry : ofSlot) {
                 all = all.with(entry);
             }
         }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class OwnAttendance {
 
     /** Under load, a follower always lacks a few slots. */
-    private static final int NEAR_SLOTS = 64;
+    static final int NEAR_SLOTS = 64;
 
     /** A lagging member reads its own {@code Out} only much later, so it repeats that after this many timeouts. */
     private static final int REPEAT_TIMEOUTS = 4;
@@ -123,7 +123,7 @@ public final class OwnAttendance {
         boolean isCurrent = feed.isExhausted() && feed.knownChosen() + NEAR_SLOTS >= replica.highestReported();
         if (isCurrent && maySubmit(inAtMillis) && duties.canCatchUp()) {
             inAtMillis = clock.iterationMillis() + options.retryMillis();
-            submit(new AttendanceNotice.In(self, boot));
+            submit(new AttendanceNotice.In(new Attendance.Entrant(self, boot), reader.lastSlot()));
         }
     }
 

@@ -163,7 +163,7 @@ class SkipRulesTest {
     }
 
     private static Command in(MemberId member, long boot) {
-        return new AttendanceNotice.In(member, boot).toCommand();
+        return new AttendanceNotice.In(new Attendance.Entrant(member, boot), 40).toCommand();
     }
 
     /** Returns the risks of a skip if these entries precede the command. */
