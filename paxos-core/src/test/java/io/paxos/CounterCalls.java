@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 
 /** What the tests of failed commands do with a cluster of {@link CommandCounter}s. */
 final class CounterCalls {
@@ -41,6 +42,25 @@ final class CounterCalls {
                 "the nodes fail",
                 () -> nodes.stream().allMatch(node -> node.failedCommand().isPresent()));
         return nodes.get(0).failedCommand().orElseThrow();
+    }
+
+    /**
+     * Cuts n3 off while it applies the command {@code bad}, which the step must send. So the others cannot know whether
+     * n3 has applied it.
+     */
+    static <T> T loseThirdInTheMomentOf(
+            TestCluster<StateMachine> cluster, CommandCounter kind, Function<PaxosNode, T> step) {
+        var isCalled = new CompletableFuture<Boolean>();
+        var isCutOff = new CompletableFuture<Boolean>();
+        PaxosNode third = cluster.restart(
+                cluster.node(3),
+                () -> kind.create(command -> command.equals("bad") && (!isCalled.complete(true) || isCutOff.join())));
+        add(third, "first");
+        T sent = step.apply(cluster.node(1));
+        cluster.await("n3 meets the command", isCalled::isDone);
+        cluster.isolate(third);
+        isCutOff.complete(true);
+        return sent;
     }
 
     static void awaitReason(TestCluster<?> cluster, PaxosNode node, String text) {

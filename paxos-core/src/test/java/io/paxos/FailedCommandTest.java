@@ -8,6 +8,7 @@ import static io.paxos.CounterCalls.awaitCount;
 import static io.paxos.CounterCalls.awaitFailure;
 import static io.paxos.CounterCalls.awaitReason;
 import static io.paxos.CounterCalls.countOf;
+import static io.paxos.CounterCalls.loseThirdInTheMomentOf;
 import static io.paxos.CounterCalls.readLog;
 import static io.paxos.CounterCalls.refusalOf;
 import static io.paxos.CounterCalls.send;
@@ -230,12 +231,29 @@ class FailedCommandTest {
     }
 
     @Test
-    void aVoterThatIsDownNeedsForceAndLearnsOfTheSkipLater() {
+    void aVoterThatWasDownBeforeTheCommandNeedsNoForce() {
         try (var cluster = start(3, Policy.WAIT, MEMORY::faulty)) {
+            add(cluster.node(3), "a");
             cluster.stop(cluster.node(3));
             PaxosNode node = cluster.leader();
             var _ = send(node, "bad");
             FailedCommand failed = awaitFailure(cluster, cluster.nodes());
+
+            node.skipCommand(failed.position(), failed.checksum()).join();
+
+            cluster.start(3, MEMORY.corrected(), builder -> {});
+            awaitCount(cluster, 1);
+        }
+    }
+
+    @Test
+    void aVoterThatFailsInTheSameMomentNeedsForceAndLearnsOfTheSkipLater() {
+        try (var cluster = start(3, Policy.WAIT, MEMORY::faulty)) {
+            var _ = loseThirdInTheMomentOf(cluster, MEMORY, sender -> send(sender, "bad"));
+            cluster.stop(cluster.node(3));
+            PaxosNode node = cluster.node(1);
+            FailedCommand failed = awaitFailure(cluster, cluster.nodes());
+            awaitReason(cluster, node, "However, [n3] has not answered");
 
             assertEquals(
                     "the command is not skipped: [n3] has not answered, and may have applied the command. "
@@ -243,8 +261,9 @@ class FailedCommandTest {
                     refusalOf(node.skipCommand(failed.position(), failed.checksum())));
             node.forceSkipCommand(failed.position(), failed.checksum()).join();
 
+            cluster.heal();
             cluster.start(3, MEMORY.corrected(), builder -> {});
-            awaitCount(cluster, 0);
+            awaitCount(cluster, 1);
         }
     }
 

@@ -9,6 +9,7 @@ import static io.paxos.CounterCalls.awaitCount;
 import static io.paxos.CounterCalls.awaitFailure;
 import static io.paxos.CounterCalls.awaitReason;
 import static io.paxos.CounterCalls.countOf;
+import static io.paxos.CounterCalls.loseThirdInTheMomentOf;
 import static io.paxos.CounterCalls.readLog;
 import static io.paxos.CounterCalls.refusalOf;
 import static io.paxos.CounterCalls.rejectionOf;
@@ -111,17 +112,30 @@ class UndoneCommandTest {
     }
 
     @Test
-    void theClusterWaitsForASilentVoterAndContinuesWhenItReturns() {
+    void aStoppedVoterDelaysNoSkipAndItsCorrectedBuildLeavesTheCommandOut() {
         try (var cluster = TestCluster.of(3, VALUE::faulty)) {
             add(cluster.node(3), "a");
             cluster.stop(cluster.node(3));
-            PaxosNode node = cluster.leader();
-            var results = submitAll(node, List.of("b", "bad", "c"));
+
+            var results = submitAll(cluster.leader(), List.of("b", "bad", "c"));
+
+            assertEquals(BAD_TEXT, rejectionOf(results.get(1)));
+            assertEquals(3, Codec.LONG.decode(results.get(2).join()));
+            cluster.start(3, VALUE.corrected(), _ -> {});
+            awaitCount(cluster, 3);
+        }
+    }
+
+    @Test
+    void theClusterWaitsForAVoterThatFailsInTheSameMomentAndContinuesWhenItReturns() {
+        try (var cluster = TestCluster.of(3, VALUE::faulty)) {
+            PaxosNode node = cluster.node(1);
+            var results = loseThirdInTheMomentOf(cluster, VALUE, sender -> submitAll(sender, List.of("b", "bad", "c")));
             awaitReason(cluster, node, "[n3] has not answered, and may have applied the command");
             awaitReason(cluster, node, "Start [n3], and the cluster continues by itself");
             assertFalse(node.health().isReady());
 
-            cluster.start(3);
+            cluster.heal();
 
             assertEquals(BAD_TEXT, rejectionOf(results.get(1)));
             assertEquals(3, Codec.LONG.decode(results.get(2).join()));
@@ -189,9 +203,11 @@ class UndoneCommandTest {
                     < 30) {
                 count = add(cluster.leader(), "good");
             }
-            var results = submitAll(cluster.leader(), List.of("bad", "bad"));
-            awaitFailure(cluster, List.of(cluster.node(1), cluster.node(2)));
+            cluster.await(
+                    "n3 is silent",
+                    () -> cluster.leader().health().reasons().toString().contains("n3"));
 
+            var results = submitAll(cluster.leader(), List.of("bad", "bad"));
             cluster.heal();
 
             assertEquals(BAD_TEXT, rejectionOf(results.get(1)));
