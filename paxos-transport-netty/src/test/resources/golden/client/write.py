@@ -91,12 +91,16 @@ ROUTES_WITH_CHILDREN = ("routes_with_children", u64(43) + u64(0) + u32(0) + u32(
                         + u32(2**32 - 4) + u32(1) + u32(0) + u64(0)
                         + u64(0) + u64(0) + u16(12_288) + u16(4_096) + u32(0) + u32(0))
 
+ROUTES_WITH_EPOCHS = ("routes_with_epochs", u64(43) + u64(2) + u32(0) + u32(0) + u64(950)
+                      + u8(1) + u16(2) + u64(900) + u64(0x0102030405060709) + u64(901) + u64(-2))
+
 RESULTS_WITH_FENCE = ("results_with_fence", SESSION + u32(1) + u64(44) + u8(7) + position(0, 0)
                       + data(u64(43) + u16(0) + u16(8_192) + u16(4_096) + u8(0)))
 
 RESULTS_WITH_DECLINE = ("results_with_decline", SESSION + u32(1) + u64(44) + u8(8) + position(1001, 0) + data(u8(1)))
 
-VARIANTS = [(24, PAGE_WITH_EVENTS), (29, ROUTES_WITH_CHILDREN), (8, RESULTS_WITH_FENCE), (8, RESULTS_WITH_DECLINE)]
+VARIANTS = [(24, PAGE_WITH_EVENTS), (29, ROUTES_WITH_CHILDREN), (29, ROUTES_WITH_EPOCHS),
+            (8, RESULTS_WITH_FENCE), (8, RESULTS_WITH_DECLINE)]
 
 for kind, (name, body) in [*MESSAGES.items(), *VARIANTS]:
     header = b"\xf1PXA" + u16(1) + u16(kind) + u32(20 + len(body)) + u32(crc32c(body))

@@ -38,6 +38,11 @@ public interface GroupGateways extends HostGateway {
 
     ClusterLayout layout();
 
+    /** Returns an applied slot of group 0 that includes each earlier {@link #layout}, or 0 if it is unknown. */
+    default long layoutSlot() {
+        return 0;
+    }
+
     /** Returns a layout with all changes that were complete before the call. Fails if group 0 has no quorum. */
     CompletableFuture<ClusterLayout> confirmedLayout();
 

@@ -77,6 +77,14 @@ public record HostClientGateway(RunningHost<?> host) implements GroupGateways {
     }
 
     @Override
+    public long layoutSlot() {
+        // The status lags behind the machine, but it knows the slot of a snapshot.
+        return Math.max(
+                host.runtime.placementSlot(),
+                host.runtime.placementNode().runtime().status().applied());
+    }
+
+    @Override
     public void advertiseClientAddress(String address) {
         String member = TransportExtensions.of(
                         host.runtime.placementNode().configuration().transport())

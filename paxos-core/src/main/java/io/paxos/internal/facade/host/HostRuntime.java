@@ -87,6 +87,10 @@ public final class HostRuntime<M extends StateMachine> {
         return machine.placement();
     }
 
+    long placementSlot() {
+        return machine.lastSlot();
+    }
+
     public GroupMachines<M> relayMachineOf(int group) {
         return machines.computeIfAbsent(group, key -> new GroupMachines<>(configuration, key, threads, tasks));
     }

@@ -20,6 +20,7 @@ public class PlacementMachine {
 
     private final Runnable onChange;
     private volatile Placement placement = Placement.EMPTY;
+    private volatile long lastSlot;
 
     public PlacementMachine(Runnable onChange) {
         this.onChange = onChange;
@@ -27,6 +28,11 @@ public class PlacementMachine {
 
     public Placement placement() {
         return placement;
+    }
+
+    /** Returns the slot of the last command that this object has applied, or 0. It is set before the placement. */
+    public long lastSlot() {
+        return lastSlot;
     }
 
     /** Returns whether the command with this result has changed the placement. */
@@ -40,6 +46,7 @@ public class PlacementMachine {
 
     public byte[] apply(Entry entry) {
         long revision = placement.revision();
+        lastSlot = entry.position().slot();
         publish(placement.after(PlacementCodec.decodeCommand(entry.command())));
         return new byte[] {(byte) (placement.revision() - revision)};
     }

@@ -63,6 +63,9 @@ public final class PaxosClientBuilder {
     private int retryMillisMax = 1_000;
     private int retriesPerSecond = 100;
 
+    /** Only tests change it. */
+    int leaderlessMillisMin = ClientSettings.DEFAULT_LEADERLESS_MILLIS_MIN;
+
     PaxosClientBuilder() {
         NettyVersion.require();
         sockets = Sockets.preferred();
@@ -373,6 +376,7 @@ public final class PaxosClientBuilder {
                 retryMillisMin,
                 retryMillisMax,
                 retriesPerSecond,
+                leaderlessMillisMin,
                 new SeenTime());
     }
 }

@@ -68,6 +68,8 @@ class LogClientTest {
     private final FutureCompleter completer = new FutureCompleter("test", Runnable::run);
     private final LogClient client = new LogClient(settings, links, new InFlightLimiter(settings), completer, () -> "");
 
+    private FoundingId logOfNextNode = FoundingId.NONE;
+
     private record SentRead(int link, ClientMessage.ReadRequest request) {}
 
     /** An open link to a node that reports n2 as the leader. */
@@ -80,6 +82,7 @@ class LogClientTest {
             this.isIncoming = isIncoming;
             limits = new NodeLimits(64, LIMIT, 64, 1_024, LIMIT);
             reportedLeader = new LeaderHint(new NodeId(2), "", 0);
+            log = logOfNextNode;
         }
 
         @Override
@@ -277,6 +280,90 @@ class LogClientTest {
 
         String failure = assertThrows(CompletionException.class, local::join).getMessage();
         assertTrue(failure.contains("its log has other entries up to slot 10"), failure);
+    }
+
+    @Test
+    void aWeakReadAtAReplayingNodeIsRepeatedUntilItsEpochsCanBeCompared() {
+        logOfNextNode = new FoundingId(1, 1);
+        readSlotTen();
+        client.onClosed(0);
+        client.onOpened(0);
+        var local = read(ReadLevel.LOCAL);
+        reads.removeIf(probe -> probe.request.level().equals(ReadLevel.LINEARIZABLE));
+
+        answer(ReadLevel.LOCAL, 30);
+        assertFalse(local.isDone());
+        nowMillis += 60_000; // The client notes the start of the pause with its real clock.
+        flush();
+        reportEpochs(0, 1, 1, 2, 5, 6);
+        answer(ReadLevel.LOCAL, 30);
+
+        String failure = assertThrows(CompletionException.class, local::join).getMessage();
+        assertTrue(failure.contains("its log has other entries up to slot 10"), failure);
+    }
+
+    @Test
+    void aFirstAnswerOfAReplayingNodeIsFollowedByOneReadForTheEpochs() {
+        logOfNextNode = new FoundingId(1, 1);
+        openNextNode(false);
+        var local = read(ReadLevel.LOCAL);
+        answer(ReadLevel.LOCAL, 10);
+        assertEquals(10, local.join().slot());
+
+        reportEpochs(0, 1, 1, 2);
+        answer(ReadLevel.LINEARIZABLE, 10);
+        reconnect(30, 1, 2, 5, 6);
+
+        assertEquals(RewindVerdict.describeLoss("its log has other entries up to slot 10"), client.loss());
+    }
+
+    @Test
+    void aLogWithoutEpochsServesWeakReadsAndGetsOneProbe() {
+        logOfNextNode = new FoundingId(1, 1);
+        openNextNode(false);
+        var unusedRead = read(ReadLevel.LOCAL);
+        answer(ReadLevel.LOCAL, 10);
+        answer(ReadLevel.LINEARIZABLE, 10);
+        nowMillis += 1_000;
+
+        var local = read(ReadLevel.LOCAL);
+        answer(ReadLevel.LOCAL, 11);
+
+        assertEquals(11, local.join().slot());
+        assertEquals(List.of(), List.copyOf(reads));
+    }
+
+    @Test
+    void theLossOfAPartOfATransactionIsNoticedWithoutAnotherCall() {
+        openNextNode(false);
+        client.seen().onUnplacedWrite();
+        flush();
+        reportEpochs(0, 1, 1, 2);
+        answer(ReadLevel.LINEARIZABLE, 10);
+
+        reconnect(30, 1, 2, 10, 11);
+
+        assertEquals(RewindVerdict.describeLoss("its log has other entries up to slot 10"), client.loss());
+    }
+
+    @Test
+    void manyTransactionsShareOneReadForTheirPositions() {
+        openNextNode(false);
+        for (int transaction = 0; transaction < 3; transaction++) {
+            client.seen().onUnplacedWrite();
+            flush();
+        }
+        answer(ReadLevel.LINEARIZABLE, 10);
+        assertEquals(List.of(), List.copyOf(reads));
+
+        nowMillis += 100;
+        flush();
+        answer(ReadLevel.LINEARIZABLE, 12);
+        nowMillis += 100;
+        flush();
+
+        assertEquals(List.of(), List.copyOf(reads));
+        assertEquals(0, client.seen().unplacedWrite());
     }
 
     @Test

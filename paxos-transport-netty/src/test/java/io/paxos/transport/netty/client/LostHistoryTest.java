@@ -28,6 +28,8 @@ import io.paxos.ReadLevel;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.Watch;
+import io.paxos.internal.facade.GroupGateways;
+import io.paxos.internal.facade.SessionGateway;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Entry;
 import io.paxos.model.FoundingId;
@@ -56,7 +58,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client keeps running, while the volume of its only node or host is replaced. */
+/**
+ * A client keeps running, while the volume of its only node or host is replaced. If both the placement and a group are
+ * rewound, the client may notice either first. So the tests of a group's check rewind only that group.
+ */
 @Tag("slow")
 @Timeout(120)
 class LostHistoryTest {
@@ -67,6 +72,7 @@ class LostHistoryTest {
     private static final String EMPTY = LOSS + "its nodes now belong to another cluster, which began empty";
     private static final String REWOUND = LOSS + "its log ";
     private static final String REFILLED = LOSS + "its log has other entries up to slot ";
+    private static final String OTHER_PLACEMENT = LOSS + "its placement has other entries up to slot ";
 
     private final int port = Ports.free();
     private final Deque<AutoCloseable> running = new ArrayDeque<>();
@@ -102,8 +108,11 @@ class LostHistoryTest {
 
     @AfterEach
     void close() throws Exception {
-        client.close(Duration.ZERO);
-        stopNode();
+        try {
+            stopNode();
+        } finally {
+            client.close(Duration.ZERO);
+        }
     }
 
     // ---- one log ----
@@ -324,7 +333,6 @@ class LostHistoryTest {
         serve(startNode("shop", "snapshot"));
         assertThrows(OtherLogException.class, () -> client.reader().readAndWait(reached, TIMEOUT));
         PaxosNode restored = startRestored();
-        until("the end of the connection", () -> client.leader().isEmpty());
 
         var logId = client.reader().logId();
         serve(restored);
@@ -383,12 +391,12 @@ class LostHistoryTest {
             }
             Watch watch = client.log(1).watch(ONE, result -> {});
 
-            replaceVolume(hosts, "data", "snapshot");
+            swapFirstGroupWithTheSnapshot(hosts);
             hosts.startHost(1);
-            assertAllCallsFail(client.log(1), watch, LOSS);
-            assertNotReady(client, LOSS, SHORT);
+            assertAllCallsFail(client.log(1), watch, REWOUND);
+            assertNotReady(client, REWOUND, SHORT);
 
-            replaceVolume(hosts, "rewound", "data");
+            swapFirstGroupWithTheSnapshot(hosts);
             hosts.startHost(1);
             client.awaitReady(TIMEOUT);
             assertEquals(answer(1, 12), increment(client.log(1)));
@@ -408,8 +416,8 @@ class LostHistoryTest {
                             .join()
                             .value()));
 
-            replaceVolume(hosts, "data", "snapshot");
-            hosts.clientPort(Ports.free()).startHost(1);
+            swapFirstGroupWithTheSnapshot(hosts);
+            startUnseen(hosts, _ -> {});
             for (int i = 0; i < 30; i++) {
                 hosts.host(1).log(1).submitAndWait(ONE, TIMEOUT);
             }
@@ -435,7 +443,7 @@ class LostHistoryTest {
             replaceVolume(hosts, "data", "snapshot");
             hosts.startHost(1);
 
-            assertAllCallsFail(client.log(3), watch, LOSS + "its placement has revision ");
+            assertAllCallsFail(client.log(3), watch, LOSS + "its placement has ");
         }
     }
 
@@ -479,11 +487,31 @@ class LostHistoryTest {
             hosts.stop(1);
             hosts.clientPort(port).startHost(1);
 
-            String reason = LOSS + "group 70 was created again";
-            assertFails(client.log(TENANT).query(ReadLevel.LINEARIZABLE, ONE), reason);
-            assertFails(client.log(TENANT).query(ReadLevel.LOCAL, ONE), reason);
+            assertFails(client.log(TENANT).query(ReadLevel.LINEARIZABLE, ONE), OTHER_PLACEMENT);
+            assertFails(client.log(TENANT).query(ReadLevel.LOCAL, ONE), OTHER_PLACEMENT);
             assertInstanceOf(
                     Outcome.Refused.class, client.log(TENANT).execute(ONE).join());
+        }
+    }
+
+    @Test
+    void aLostCreationOfAGroupIsNoDeletionAndEndsWithTheLatestVolume() throws Exception {
+        try (SocketHosts hosts = startHosts()) {
+            writeToATenantAfterASnapshot(hosts);
+            replaceVolume(hosts, "data", "snapshot");
+            startUnseen(hosts, _ -> {});
+            for (int other = 1; other <= 8; other++) {
+                hosts.host(1).createGroupIfAbsent(TENANT + other, TIMEOUT).join();
+            }
+            hosts.stop(1);
+            hosts.clientPort(port).startHost(1);
+
+            assertFails(client.log(TENANT).query(ReadLevel.LINEARIZABLE, ONE), OTHER_PLACEMENT);
+
+            replaceVolume(hosts, "rewound", "data");
+            hosts.startHost(1);
+            client.awaitReady(TIMEOUT);
+            assertEquals(answer(TENANT, 22), increment(client.log(TENANT)));
         }
     }
 
@@ -512,14 +540,14 @@ class LostHistoryTest {
             client.forKey(key).submitAndWait(count, TIMEOUT);
             snapshotAndRestart(hosts);
             client.forKey(key).submitAndWait(count, TIMEOUT);
-            replaceVolume(hosts, "data", "snapshot");
+            swapFirstGroupWithTheSnapshot(hosts);
             startUnseen(hosts, _ -> {});
             int child = hosts.host(1).splitGroup(1, TIMEOUT);
             hosts.stop(1);
             hosts.clientPort(port).startHost(1);
             until("the new routes", () -> client.groupOf(key).join() == child);
 
-            assertFails(client.forKey(key).query(ReadLevel.LINEARIZABLE, count), LOSS);
+            assertFails(client.forKey(key).query(ReadLevel.LINEARIZABLE, count), REWOUND);
             assertInstanceOf(
                     Outcome.Refused.class, client.forKey(key).execute(count).join());
         }
@@ -541,9 +569,8 @@ class LostHistoryTest {
             hosts.stop(1);
             hosts.clientPort(port).startHost(1);
 
-            String reason = LOSS + "its placement lacks the split that has created group 3";
-            assertFails(client.forKey(key).query(ReadLevel.LINEARIZABLE, count), reason);
-            assertFails(client.forKey(key).query(ReadLevel.LOCAL, count), reason);
+            assertFails(client.forKey(key).query(ReadLevel.LINEARIZABLE, count), OTHER_PLACEMENT);
+            assertFails(client.forKey(key).query(ReadLevel.LOCAL, count), OTHER_PLACEMENT);
         }
     }
 
@@ -570,7 +597,14 @@ class LostHistoryTest {
 
     private SocketHosts startHosts() throws IOException {
         connect(builder -> {});
-        return new SocketHosts(root.resolve("hosts"), 1, 2, 1).clientPort(port).start();
+        SocketHosts hosts =
+                new SocketHosts(root.resolve("hosts"), 1, 2, 1).clientPort(port).start();
+        GroupGateways logs = GroupGateways.of(hosts.host(1).clients());
+        until("the placement has epochs", () -> !logs.placement().epochs().isEmpty());
+        until(
+                "group 1 has epochs",
+                () -> logs.group(1).filter(log -> !log.epochs().isEmpty()).isPresent());
+        return hosts;
     }
 
     private void snapshotAndRestart(SocketHosts hosts) throws IOException {
@@ -588,6 +622,16 @@ class LostHistoryTest {
         if (next != null) {
             Files.move(root.resolve(next), directory);
         }
+    }
+
+    /** Stops the host, and exchanges the directory of group 1 with that in the snapshot. */
+    private void swapFirstGroupWithTheSnapshot(SocketHosts hosts) throws IOException {
+        hosts.stop(1);
+        Path used = hosts.replicaDirectory(1, 1);
+        Path kept = root.resolve("snapshot").resolve(hosts.cluster.directory(1).relativize(used));
+        Path between = Files.move(used, root.resolve("between"));
+        Files.move(kept, used);
+        Files.move(between, kept);
     }
 
     // ---- shared ----
@@ -622,6 +666,7 @@ class LostHistoryTest {
                 .address(LOOPBACK, port)
                 .timeout(TIMEOUT)
                 .retry(Duration.ofMillis(5), Duration.ofMillis(20));
+        builder.leaderlessMillisMin = 100; // A restore has another name, and would wait for 10 seconds.
         settings.accept(builder);
         client = builder.connect();
     }
@@ -640,6 +685,9 @@ class LostHistoryTest {
                 .start();
         running.push(node);
         node.awaitReady(TIMEOUT); // An earlier copy of its directory would belong to no cluster.
+        until(
+                "the log has epochs",
+                () -> !SessionGateway.of(node.clients()).epochs().isEmpty());
         return node;
     }
 
@@ -654,6 +702,8 @@ class LostHistoryTest {
         while (!running.isEmpty()) {
             running.pop().close();
         }
+        // A command on the old connection would end as unknown in a restored cluster.
+        until("the end of the connection", () -> client.leader().isEmpty());
     }
 
     private static void write(PaxosNode node, int commands) {

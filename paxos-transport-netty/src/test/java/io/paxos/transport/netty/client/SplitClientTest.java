@@ -94,6 +94,7 @@ class SplitClientTest {
             }
 
             load.stop().forEach((key, count) -> assertEquals(count, count(client, key), key));
+            assertEquals(List.of(1, 2, 3, 4), client.groupNumbers().join()); // also confirms the routes
             assertEquals(hosts.host(1).groupOf(MOVED), client.groupOf(MOVED).join());
             Outcome keyless = client.execute(SocketHosts.bytesOf(1)).join();
             assertEquals(
@@ -121,7 +122,10 @@ class SplitClientTest {
             PaxosClient closing = hosts.connect(1);
             var last = closing.forKey(MOVED).submit(keyed(MOVED));
             CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> closing.close(TIMEOUT));
-            RemoteReadException paused = failureOf(moved.query(ReadLevel.LOCAL, keyed(MOVED), Duration.ofSeconds(1)));
+            RemoteReadException paused;
+            do { // A slow host may send no answer before the deadline.
+                paused = failureOf(moved.query(ReadLevel.LOCAL, keyed(MOVED), Duration.ofSeconds(1)));
+            } while (paused.reason() == ReadRefusal.NO_LEADER || paused.reason() == ReadRefusal.TIMED_OUT);
             assertEquals(ReadRefusal.KEY_PAUSED, paused.reason());
             assertTrue(paused.isTransient());
             forks.complete(null);
@@ -153,7 +157,9 @@ class SplitClientTest {
         try (SocketHosts hosts = new SocketHosts(root, 1, 1, 1).start()) {
             hosts.host(1).splitGroup(1, TIMEOUT);
             hosts.host(1).log(1).submitAndWait(SocketHosts.bytesOf(1), TIMEOUT); // waits for the end of the split
-            PaxosClient client = hosts.connect(1);
+            // The refusal of a resent command may cost a session.
+            PaxosClient client =
+                    hosts.connect(1, builder -> builder.answerTimeout(TIMEOUT).silenceTimeout(TIMEOUT));
 
             for (int i = 1; i <= 10; i++) {
                 for (PaxosClient wrong : List.of(client.log(1), client.forKey(KEPT))) {
@@ -231,10 +237,14 @@ class SplitClientTest {
             PaxosClient client = hosts.connect(1, builder -> builder.keys(SocketHosts::keysOf));
             client.submitAndWait(keyed(MOVED), TIMEOUT);
             var _ = client.log(1).submit(SocketHosts.bytesOf(SocketHosts.HANG));
-            Outcome late = client.executeAndWait(keyed(MOVED), Duration.ofMillis(500));
+            Outcome late;
+            do { // A slow client may not send the command before the deadline.
+                late = client.executeAndWait(keyed(MOVED), Duration.ofMillis(500));
+            } while (late instanceof Outcome.Refused refused && refused.reason() == Outcome.Reason.NO_LEADER);
             CommandToken token =
                     assertInstanceOf(Outcome.Unknown.class, late).token().orElseThrow();
             hosts.release.complete(null);
+            hosts.cluster.await("the command precedes the split", () -> count(client, MOVED) == 2);
 
             assertEquals(2, hosts.host(1).splitGroup(1, TIMEOUT));
 

@@ -75,7 +75,7 @@ public final class ClientLoop {
     private final CallRouter calls;
     private final LogClient root;
     private final LeaderDiscovery discovery;
-    private final ClusterChoice cluster = new ClusterChoice();
+    private final ClusterChoice cluster;
     private final ClientAccess access;
     private long closeDeadlineMillis = Long.MAX_VALUE;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -90,6 +90,7 @@ public final class ClientLoop {
     public ClientLoop(ClientSettings settings, EventLoopGroup group) {
         this.settings = settings;
         this.group = group;
+        this.cluster = new ClusterChoice(settings.leaderlessMillisMin());
         this.loop = group.next();
         this.resolver = EventLoops.daemonPool(settings.name() + "-resolve", RESOLVERS_MAX, 2);
         this.completer = new FutureCompleter(settings.name(), settings.executor());

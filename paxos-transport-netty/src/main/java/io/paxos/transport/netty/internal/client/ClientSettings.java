@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys null unless the client finds the group of a call by itself
  * @param commandBytesMax maximum total size of the commands in flight; the builder's {@code inFlightBytesMax}
  * @param refusesLargerCommands whether that also limits a single command. Otherwise only the node limits it
+ * @param leaderlessMillisMin how long the cluster must lack a leader before another one may replace it
  * @param time shared by all connections of the client
  */
 public record ClientSettings(
@@ -58,9 +59,11 @@ public record ClientSettings(
         int retryMillisMin,
         int retryMillisMax,
         int retriesPerSecond,
+        int leaderlessMillisMin,
         SeenTime time) {
 
     public static final int DEFAULT_COMMAND_BYTES_MAX = 16 << 20;
+    public static final int DEFAULT_LEADERLESS_MILLIS_MIN = 10_000;
 
     /** The retries that each answer adds to the {@link RetryBudget}: five answers allow one more retry. */
     private static final double RETRIES_PER_ANSWER = 0.2;

@@ -24,17 +24,20 @@ import java.util.Set;
  */
 final class ClusterChoice {
 
-    static final int LEADERLESS_MILLIS_MIN = 10_000;
-
     private static final int FORMER_CLUSTERS_MAX = 16;
 
     private final Deque<String> formerClusters = new ArrayDeque<>();
     private final Deque<FoundingId> rivals = new ArrayDeque<>();
     private final Set<Integer> linksToFounding = new HashSet<>();
+    private final int leaderlessMillisMin;
     private String current = "";
     private FoundingId founding = FoundingId.NONE;
     private boolean hadLeader;
     private long leaderSeenMillis;
+
+    ClusterChoice(int leaderlessMillisMin) {
+        this.leaderlessMillisMin = leaderlessMillisMin;
+    }
 
     /** Returns the cluster's name, or the empty string until the first node has answered a handshake. */
     String current() {
@@ -53,7 +56,7 @@ final class ClusterChoice {
     }
 
     private boolean isLeaderless(long nowMillis) {
-        return !hadLeader || nowMillis - leaderSeenMillis >= LEADERLESS_MILLIS_MIN;
+        return !hadLeader || nowMillis - leaderSeenMillis >= leaderlessMillisMin;
     }
 
     boolean hasFounding() {

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.client;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.paxos.ReadLevel;
 import io.paxos.internal.facade.ReleaseQuery;
 import io.paxos.internal.facade.SeenSlot;
 import io.paxos.internal.model.EpochList.Match;
 import io.paxos.internal.node.client.ClientSession;
 import io.paxos.internal.session.SessionResult;
+import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Attached;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
@@ -25,8 +28,16 @@ import org.jspecify.annotations.Nullable;
  * <p>A command must not reach such a log at all. A node can return from a snapshot of its volume only by a restart. So
  * a new link is <em>unchecked</em>, and gets no command until a <em>probe</em> has passed. The probe is a linearizable
  * read that the library answers itself. During a loss, probes find its end.
+ *
+ * <p>A probe also gets the slot and the epochs that a client lacks: after a write without a position, such as a
+ * transaction, and after an answer of a node that still replays its store.
  */
 final class HistoryCheck {
+    /** The pause between two probes for missing positions, so that transactions cause few reads. */
+    private static final int PLACING_PAUSE_MILLIS = 100;
+
+    private static final String REPLAYS = "the node still replays its store, and cannot show what this client has seen";
+
     final SeenSlot seen = new SeenSlot();
     final SeenEpochs epochs = new SeenEpochs();
     private final RewindVerdict verdict = new RewindVerdict();
@@ -37,6 +48,15 @@ final class HistoryCheck {
 
     private @Nullable PendingRead probe;
     private long nextProbeMillis = Long.MIN_VALUE;
+    private long nextPlacingMillis = Long.MIN_VALUE;
+
+    /** The last unplaced write that a linearizable read has followed. */
+    private long probedWrite;
+
+    /** The links that have answered without epochs since they have opened. */
+    private final BitSet withoutEpochs = new BitSet();
+
+    private boolean lacksEpochs;
 
     HistoryCheck(RemoteReads reads, ClientSession session, long timeoutMillis) {
         this.reads = reads;
@@ -58,14 +78,47 @@ final class HistoryCheck {
         return read == probe;
     }
 
+    /** Begins a read that includes everything that the client has seen. */
+    void offer(PendingRead read) {
+        read.requireSeen(seen);
+        if (read.level().equals(ReadLevel.LINEARIZABLE)) {
+            probedWrite = Math.max(probedWrite, read.unplacedWrite());
+        }
+        reads.offer(read);
+    }
+
     /** Begins a probe, unless one is in progress or has just ended without success. */
     void probe(long nowMillis) {
         if (probe == null && nowMillis >= nextProbeMillis) {
             probe = new PendingRead(
                     ReadLevel.LINEARIZABLE, ReleaseQuery.query(), nowMillis + timeoutMillis, new CompletableFuture<>());
-            probe.requireSeen(seen);
-            reads.offer(probe);
+            offer(probe);
+            lacksEpochs = false;
+            nextPlacingMillis = nowMillis + PLACING_PAUSE_MILLIS;
         }
+    }
+
+    /** Returns whether a probe is due, because the client could not notice the loss of something that it has seen. */
+    boolean lacksPosition(long nowMillis) {
+        return (lacksEpochs || seen.unplacedWrite() > probedWrite) && nowMillis >= nextPlacingMillis;
+    }
+
+    /**
+     * Returns the answer, or a refusal if it might come from a rewound log and cannot be compared. The read is then
+     * repeated, if possible at another node.
+     *
+     * @param log the log of the link
+     */
+    ReadAnswer screen(int link, FoundingId log, ReadAnswer answer) {
+        if (answer.status() != ReadStatus.ANSWERED || answer.slot() == 0 || !epochs.isUnknownAt(link)) {
+            return answer;
+        }
+        if (!isChecked(link) && epochs.existIn(log)) {
+            return new ReadAnswer(answer.id(), ReadStatus.TIMED_OUT, 0, -1, REPLAYS.getBytes(US_ASCII));
+        }
+        lacksEpochs |= !log.isNone() && !withoutEpochs.get(link); // Once, because version 0.6.0 never has epochs.
+        withoutEpochs.set(link);
+        return answer;
     }
 
     /** Takes the final answer to the probe, and the link that has sent it. */
@@ -150,6 +203,7 @@ final class HistoryCheck {
 
     void onOpened(int link) {
         unchecked.set(link, seen.slot() > 0);
+        withoutEpochs.clear(link);
     }
 
     /** Keeps the slot, because a restored log begins above all earlier slots. The epochs name their own log. */

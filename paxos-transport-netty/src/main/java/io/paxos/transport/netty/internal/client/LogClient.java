@@ -179,10 +179,7 @@ public final class LogClient implements RemoteReads.Port {
         switch (request) {
             case Call.Submission command -> submit(command);
             case Call.Lookup lookup -> session.query(lookup.query());
-            case PendingRead read -> {
-                read.requireSeen(history.seen);
-                reads.offer(read);
-            }
+            case PendingRead read -> history.offer(read);
             case LogCall call -> log.offer(call);
             case ReadyWaiter waiter -> readyWaiters.add(waiter);
             default -> watches.update(((Call.WatchUpdate) request).watch());
@@ -235,7 +232,7 @@ public final class LogClient implements RemoteReads.Port {
         }
         failCallsIfLost(denials);
         awaitsCheck = !router.flush(isUsable, nowMillis);
-        if (denial == null && denials.ofLoss() == null && needsProbe()) {
+        if (denial == null && denials.ofLoss() == null && needsProbe(nowMillis)) {
             history.probe(nowMillis);
         }
         reads.flush(nowMillis);
@@ -266,8 +263,11 @@ public final class LogClient implements RemoteReads.Port {
         }
     }
 
-    private boolean needsProbe() {
-        return watches.takeOldAnswer() || loss != null || (awaitsCheck && isInUse());
+    private boolean needsProbe(long nowMillis) {
+        return watches.takeOldAnswer()
+                || loss != null
+                || (awaitsCheck && isInUse())
+                || history.lacksPosition(nowMillis);
     }
 
     private boolean isInUse() {
@@ -391,7 +391,8 @@ public final class LogClient implements RemoteReads.Port {
             }
             case ClientMessage.Answers answers -> {
                 answeringLink = link;
-                for (ReadAnswer answer : answers.answers()) {
+                for (ReadAnswer received : answers.answers()) {
+                    ReadAnswer answer = history.screen(link, links.get(link).log(), received);
                     boolean isAdmitted = answer.status() != ReadStatus.ANSWERED || history.admit(link, answer.slot());
                     if (!RemoteWatches.isForWatch(answer)) {
                         reads.answered(answer, now);

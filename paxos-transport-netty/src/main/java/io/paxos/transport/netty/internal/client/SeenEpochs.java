@@ -40,6 +40,16 @@ final class SeenEpochs {
         return slot;
     }
 
+    /** Returns whether the node has reported no epochs, for example because it still replays its store. */
+    boolean isUnknownAt(int link) {
+        return reportByLink.get(link).epochs().equals(EpochList.UNKNOWN);
+    }
+
+    /** Returns whether the client has seen epochs in this log. Each of its nodes will then report some. */
+    boolean existIn(FoundingId log) {
+        return seen.log().equals(log) && !seen.epochs().isEmpty();
+    }
+
     /** Compares the log of a node that has applied a slot with the client's, as far as both reach. */
     Match compare(int link, long applied) {
         Epochs report = reportByLink.get(link);

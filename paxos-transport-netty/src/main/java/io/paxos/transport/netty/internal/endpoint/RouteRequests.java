@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.endpoint;
 
+import io.paxos.transport.netty.internal.wire.ClientCodec;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Routes;
 import io.paxos.transport.netty.internal.wire.ClientMessage.RoutesWanted;
 
 /**
@@ -59,6 +61,7 @@ final class RouteRequests {
     }
 
     private void send(long confirmation) {
-        connection.send(host.routes(clientRevision, confirmation));
+        Routes routes = host.routes(clientRevision, confirmation);
+        connection.send(connection.version() >= ClientCodec.EPOCHS_VERSION ? host.withEpochs(routes) : routes);
     }
 }

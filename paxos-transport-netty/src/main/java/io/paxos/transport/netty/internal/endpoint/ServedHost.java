@@ -6,6 +6,7 @@ import io.paxos.GroupLayout;
 import io.paxos.HostLayout;
 import io.paxos.internal.facade.GroupGateways;
 import io.paxos.internal.facade.SessionGateway;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.session.SessionUser;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
@@ -136,6 +137,13 @@ final class ServedHost {
             cachedRoutes = cached;
         }
         return new Routes(layout.revision(), confirmation, cached.hosts, cached.groups);
+    }
+
+    /** Adds the epochs of the placement. Reads them after the slot, so that they cover it. */
+    Routes withEpochs(Routes routes) {
+        long slot = host.layoutSlot();
+        EpochList epochs = host.placement().epochs();
+        return epochs.isEmpty() ? routes : routes.withEpochs(Math.max(slot, epochs.lastFirstSlot()), epochs);
     }
 
     private HostRoute routeOf(HostLayout layout) {

@@ -273,9 +273,29 @@ public sealed interface ClientMessage {
      */
     record RoutesWanted(long knownRevision, long confirmation) implements ClientMessage {}
 
-    /** The hosts and groups of a cluster. Both lists are empty unless the host knows more than the client. */
-    record Routes(long revision, long confirmation, List<HostRoute> hosts, List<GroupRoute> groups)
-            implements ClientMessage {}
+    /**
+     * The hosts and groups of a cluster. Both lists are empty unless the host knows more than the client.
+     *
+     * @param slot a slot of the placement's log that includes the revision, or 0 if the epochs are unknown
+     * @param epochs those of the placement's log. They require protocol version 6
+     */
+    record Routes(
+            long revision,
+            long confirmation,
+            List<HostRoute> hosts,
+            List<GroupRoute> groups,
+            long slot,
+            EpochList epochs)
+            implements ClientMessage {
+        /** Creates routes without epochs. */
+        public Routes(long revision, long confirmation, List<HostRoute> hosts, List<GroupRoute> groups) {
+            this(revision, confirmation, hosts, groups, 0, EpochList.UNKNOWN);
+        }
+
+        public Routes withEpochs(long appliedSlot, EpochList ofPlacement) {
+            return new Routes(revision, confirmation, hosts, groups, appliedSlot, ofPlacement);
+        }
+    }
 
     /** Asks the host to serve the current group on this connection, if its replica has this log. */
     record Join(FoundingId founding) implements ClientMessage {}

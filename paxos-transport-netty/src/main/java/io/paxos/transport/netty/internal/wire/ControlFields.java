@@ -107,6 +107,9 @@ final class ControlFields {
             case ClientMessage.Routes routes -> {
                 out.putLong(routes.revision()).putLong(routes.confirmation());
                 out.putList(routes.hosts(), this::putHost).putList(routes.groups(), this::putGroup);
+                if (routes.slot() > 0) {
+                    out.putLong(routes.slot()).putRaw(routes.epochs().encode());
+                }
             }
             case ClientMessage.Await await ->
                 out.putLong(await.id()).putPosition(await.transaction()).putInt(await.timeoutMillis());

@@ -3,6 +3,7 @@ package io.paxos.transport.netty.internal.wire;
 
 import io.paxos.LogOrigin;
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.model.EpochList;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
@@ -36,11 +37,17 @@ final class GroupFields {
     }
 
     static Routes readRoutes(ByteBuffer in) {
-        return new Routes(
+        Routes routes = new Routes(
                 ClientFields.requireNotNegative("revision", in.getLong()),
                 in.getLong(),
                 ClientFields.readList("hosts", in, 0, HOST_BYTES_MIN, GroupFields::readHost),
                 ClientFields.readList("groups", in, 0, GROUP_BYTES_MIN, GroupFields::readGroupRoute));
+        if (!in.hasRemaining()) {
+            return routes;
+        }
+        long slot = in.getLong();
+        AllowedRange.require("slot", slot, 1, Long.MAX_VALUE);
+        return routes.withEpochs(slot, EpochList.decode(in));
     }
 
     private static HostRoute readHost(ByteBuffer in) {

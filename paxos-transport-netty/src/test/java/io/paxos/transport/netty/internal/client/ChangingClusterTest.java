@@ -207,12 +207,12 @@ class ChangingClusterTest {
 
     @Test
     void aClusterIsLeftOnlyAfterALongTimeWithoutALeader() {
-        ClusterChoice choice = new ClusterChoice();
+        ClusterChoice choice = new ClusterChoice(ClientSettings.DEFAULT_LEADERLESS_MILLIS_MIN);
         choice.changeTo("a");
         assertTrue(choice.mayChangeTo("b", 0));
         choice.onLeaderKnown(0);
-        assertFalse(choice.mayChangeTo("b", ClusterChoice.LEADERLESS_MILLIS_MIN - 1));
-        assertTrue(choice.mayChangeTo("b", ClusterChoice.LEADERLESS_MILLIS_MIN));
+        assertFalse(choice.mayChangeTo("b", ClientSettings.DEFAULT_LEADERLESS_MILLIS_MIN - 1));
+        assertTrue(choice.mayChangeTo("b", ClientSettings.DEFAULT_LEADERLESS_MILLIS_MIN));
     }
 
     @Test

@@ -167,7 +167,9 @@ public final class ClientSamples {
         all.put("time", new ClientMessage.Time(0x060a24181e4007L));
         ByteBuffer epochs = ByteBuffer.allocate(35).put((byte) 1).putShort((short) 2);
         epochs.putLong(900).putLong(0x0102030405060709L).putLong(901).putLong(-2);
-        all.put("epochs", new ClientMessage.Epochs(log, EpochList.decode(epochs.flip())));
+        EpochList list = EpochList.decode(epochs.flip());
+        all.put("epochs", new ClientMessage.Epochs(log, list));
+        all.put("routes_with_epochs", new ClientMessage.Routes(43, 2, List.of(), List.of(), 950, list));
         return all;
     }
 }

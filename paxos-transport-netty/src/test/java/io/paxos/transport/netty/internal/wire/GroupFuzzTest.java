@@ -21,6 +21,7 @@ class GroupFuzzTest {
                         "routes_wanted",
                         "routes",
                         "routes_with_children",
+                        "routes_with_epochs",
                         "join",
                         "joined",
                         "not_hosted",

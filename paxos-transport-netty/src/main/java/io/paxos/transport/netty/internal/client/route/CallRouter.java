@@ -20,7 +20,6 @@ import io.paxos.transport.netty.internal.client.LogClient;
 import io.paxos.transport.netty.internal.client.NodeConnection;
 import io.paxos.transport.netty.internal.client.QueuedCall;
 import io.paxos.transport.netty.internal.client.ReadyWaiter;
-import io.paxos.transport.netty.internal.client.RewindVerdict;
 import io.paxos.transport.netty.internal.client.RouteQuery;
 import io.paxos.transport.netty.internal.client.RoutedCall;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
@@ -83,9 +82,6 @@ public final class CallRouter {
     private volatile Mode mode = Mode.UNKNOWN;
     private boolean haveConnectionsChanged;
     private boolean isClosing;
-
-    /** Why all calls fail while the routes lack the child of a split that the client has used, or null. */
-    private @Nullable String lostSplit;
 
     /** Contains every group with a command or a read. */
     private final Set<GroupClient> busyGroups = new LinkedHashSet<>();
@@ -311,7 +307,7 @@ public final class CallRouter {
 
     /** Passes the due messages of all logs to the connections. */
     public void flush(Denials ofAccess, long nowMillis) {
-        String loss = history.isForeign() ? history.loss() : lostSplit != null ? lostSplit : routes.loss();
+        String loss = history.isForeign() ? history.loss() : routes.loss();
         Denials denials = ofAccess.withLoss(loss);
         if (denials.ofLogin() != null) {
             denyParked(denials.ofLogin());
@@ -465,7 +461,6 @@ public final class CallRouter {
     public void onClusterReplaced(String change) {
         mode = Mode.UNKNOWN;
         routes.reset();
-        lostSplit = null;
         hosts.setHosts(List.of());
         keyRouter.refuseHeld(
                 new Refused(CommandOutcome.Reason.NO_LEADER, change + " while the command waited for a split"));
@@ -500,7 +495,6 @@ public final class CallRouter {
         RouteTable next = routes.onRoutes(answer);
         if (next != null) {
             hosts.setHosts(next.hosts);
-            lostSplit = null;
             List<RoutedCall> moved = new ArrayList<>();
             for (int number : List.copyOf(groups.keySet())) {
                 moved.addAll(follow(number, next.group(number), isSameCluster));
@@ -519,14 +513,6 @@ public final class CallRouter {
     /** Returns the calls that a split has taken from the group. In another cluster, other keys mean another group. */
     private List<RoutedCall> follow(int number, @Nullable GroupRoute route, boolean isSameCluster) {
         GroupClient group = Objects.requireNonNull(groups.get(number));
-        if (route == null
-                && isSameCluster
-                && group.hasBeenSeen()
-                && group.hashSlots().count() > 0) {
-            // Only a group without keys can be deleted. The parent would answer from before the split.
-            lostSplit = RewindVerdict.describeLoss("its placement lacks the split that has created group " + number);
-            return List.of();
-        }
         boolean hasSameKeys = route != null && route.hashSlots().equals(group.hashSlots());
         if (route == null || !(hasSameKeys || isSameCluster)) {
             delete(number);

@@ -13,7 +13,6 @@ import io.paxos.transport.netty.internal.client.InFlightLimiter;
 import io.paxos.transport.netty.internal.client.LogClient;
 import io.paxos.transport.netty.internal.client.NodeConnection;
 import io.paxos.transport.netty.internal.client.NodeSelector;
-import io.paxos.transport.netty.internal.client.RewindVerdict;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Joined;
 import io.paxos.transport.netty.internal.wire.ClientMessage.NotHosted;
@@ -50,7 +49,6 @@ final class GroupClient {
     /** The last log that the client has used. It also stays set when another cluster replaces this one. */
     private FoundingId followed = FoundingId.NONE;
 
-    private boolean isCreatedAgain;
     private boolean isChanged;
 
     /** Why the last {@link #flush} has joined no replica, or null. */
@@ -96,18 +94,8 @@ final class GroupClient {
 
     void follow(GroupRoute next) {
         route = next;
-        FoundingId id = next.founding();
-        if (!id.isNone()) {
-            boolean beginsEmpty = !followed.isNone() && !id.equals(followed) && !Founding.isOfRestore(id);
-            // A cluster never reuses a number, unless it has lost its placement.
-            isCreatedAgain = beginsEmpty && !founding.isNone() && log.seen().slot() > 0;
-            if (!isCreatedAgain) {
-                adopt(id, beginsEmpty);
-            }
-        }
-        if (isCreatedAgain) {
-            closeLinks();
-            return;
+        if (!next.founding().isNone()) {
+            adopt(next.founding());
         }
         next.voters().forEach(this::addLinkIfAbsent);
         next.learners().forEach(this::addLinkIfAbsent);
@@ -116,13 +104,13 @@ final class GroupClient {
         }
     }
 
-    private void adopt(FoundingId id, boolean beginsEmpty) {
+    private void adopt(FoundingId id) {
         if (!founding.isNone() && !id.equals(founding)) {
             String change = "group " + route.number() + " was restored";
             LOG.warn("{}: starting a new session, because {}", settings.name(), change);
             onLogReplaced(change);
         }
-        if (beginsEmpty) {
+        if (!followed.isNone() && !id.equals(followed) && !Founding.isOfRestore(id)) {
             log.seen().forget(); // The backup of a restored cluster has lacked this group.
         }
         founding = id;
@@ -132,9 +120,7 @@ final class GroupClient {
     /** Returns how this group has lost what the client has seen, or null. */
     @Nullable
     String loss() {
-        return isCreatedAgain
-                ? RewindVerdict.describeLoss("group " + route.number() + " was created again, without a restore")
-                : log.loss();
+        return log.loss();
     }
 
     boolean isRunning() {
@@ -204,7 +190,7 @@ final class GroupClient {
     /** @param ancestor a group whose state this one has inherited. It must still have what the client has seen */
     void flush(Denials ofCluster, @Nullable GroupClient ancestor, long nowMillis) {
         isChanged = false;
-        Denials denials = ofCluster.withLoss(isCreatedAgain ? loss() : ancestor == null ? null : ancestor.loss());
+        Denials denials = ofCluster.withLoss(ancestor == null ? null : ancestor.loss());
         if (founding.isNone() && nowMillis - createdMillis < START_MILLIS) {
             reloadRoutes.run();
         }

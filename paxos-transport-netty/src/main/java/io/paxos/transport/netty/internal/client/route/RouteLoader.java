@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.internal.client.route;
 
+import io.paxos.internal.model.EpochList;
+import io.paxos.internal.model.EpochList.Match;
 import io.paxos.transport.netty.internal.client.NodeConnection;
 import io.paxos.transport.netty.internal.client.RewindVerdict;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Routes;
@@ -10,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the connected hosts in turn for newer routes. Runs on the event loop.
  *
- * <p>After each new connection, it confirms its routes. A lower revision shows that the hosts were rewound, perhaps to
- * the time before a split.
+ * <p>The hosts may be rewound, perhaps to the time before a split or the creation of a group. The epochs of the
+ * placement then differ from those that came with the table. Without epochs, only a lower revision shows it. So the
+ * loader confirms its routes after each new connection.
  */
 final class RouteLoader {
     private static final int POLL_MILLIS = 500;
@@ -37,6 +40,11 @@ final class RouteLoader {
 
     private final RewindVerdict verdict = new RewindVerdict();
 
+    /** The slot and the epochs of the placement's log that came with the table. */
+    private long seenSlot;
+
+    private EpochList seenEpochs = EpochList.UNKNOWN;
+
     /** The known revision when the latest such request was sent. */
     private long revisionMin;
 
@@ -59,6 +67,8 @@ final class RouteLoader {
         table = null;
         isAnswered = false;
         revisionMin = 0;
+        seenSlot = 0;
+        seenEpochs = EpochList.UNKNOWN;
         hasNewConnection = false;
         verdict.reset();
     }
@@ -138,27 +148,44 @@ final class RouteLoader {
     /** Returns the new table, or null if the routes are not newer. */
     @Nullable
     RouteTable onRoutes(Routes routes) {
-        if (routes.confirmation() == lastConfirmation) {
-            onCurrentRevision(routes.revision());
-        }
         isAnswered = true;
         RouteTable known = table;
-        if (routes.hosts().isEmpty() || loss() != null || (known != null && routes.revision() <= known.revision)) {
+        Match match = seenEpochs.compareAt(Math.min(seenSlot, routes.slot()), routes.epochs());
+        if (known != null) {
+            check(routes, match, known.revision);
+        }
+        if (loss() != null) {
+            return null;
+        }
+        if (routes.confirmation() == lastConfirmation) {
+            confirmationDueMillis = Long.MIN_VALUE;
+        }
+        boolean isNewer = !routes.hosts().isEmpty() && (known == null || routes.revision() > known.revision);
+        boolean renewsEpochs = known != null && routes.revision() == known.revision && match == Match.UNDECIDED;
+        // Later slots of one revision are ignored. They may be those of a rewound log, whose volumes will return.
+        if (routes.slot() > 0 && (isNewer || renewsEpochs)) {
+            seenSlot = routes.slot();
+            seenEpochs = routes.epochs();
+        }
+        if (!isNewer) {
             return null;
         }
         table = new RouteTable(routes);
         return table;
     }
 
-    private void onCurrentRevision(long revision) {
-        if (loss() != null) {
+    private void check(Routes routes, Match match, long knownRevision) {
+        long revision = routes.revision();
+        boolean isCurrent = routes.confirmation() == lastConfirmation;
+        if (match == Match.DIFFERENT) {
+            verdict.onLost("its placement has other entries up to slot " + Math.min(seenSlot, routes.slot()), revision);
+        } else if (match == Match.SAME && routes.slot() >= seenSlot && revision >= knownRevision) {
+            verdict.reset();
+        } else if (isCurrent && loss() != null) {
             verdict.onAnswer(revision, hasNewConnection, revisionMin);
-        } else if (revision < revisionMin) {
+        } else if (isCurrent && revision < revisionMin) {
             verdict.onLost("its placement has revision " + revision + ", but had reached " + revisionMin, revision);
         }
-        hasNewConnection = false;
-        if (loss() == null) {
-            confirmationDueMillis = Long.MIN_VALUE;
-        }
+        hasNewConnection &= !isCurrent;
     }
 }
