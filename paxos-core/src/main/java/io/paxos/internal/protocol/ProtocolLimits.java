@@ -35,7 +35,7 @@ public record ProtocolLimits(
 
     /** 64 slots in flight, batches of 1 MiB and 4,096 commands, 32 MiB pending, pages of 2 MiB and 1,024 slots. */
     public static final ProtocolLimits DEFAULT =
-            new ProtocolLimits(64, 1 << 20, 4_096, 32L << 20, 2 << 20, 1_024, 8_192);
+            new ProtocolLimits(64, 1 << 20, 4_096, 32L << 20, 2 << 20, 1_024, 8_192, Long.MAX_VALUE);
 
     public ProtocolLimits {
         AllowedRange.require("inFlightSlotsMax", inFlightSlotsMax, 1, 65_536);
@@ -47,26 +47,6 @@ public record ProtocolLimits(
         AllowedRange.require("openVotesMax", openVotesMax, inFlightSlotsMax, 1 << 20);
         openVotesBytesMax =
                 Math.clamp(openVotesBytesMax, VOTE_BATCHES_MIN * batchBytesMax, VOTE_BATCHES_MAX * batchBytesMax);
-    }
-
-    /** Creates the limits for a heap that holds the most votes. */
-    public ProtocolLimits(
-            int inFlightSlotsMax,
-            int batchBytesMax,
-            int batchCommandsMax,
-            long pendingBytesMax,
-            int pageBytesMax,
-            int pageSlotsMax,
-            int openVotesMax) {
-        this(
-                inFlightSlotsMax,
-                batchBytesMax,
-                batchCommandsMax,
-                pendingBytesMax,
-                pageBytesMax,
-                pageSlotsMax,
-                openVotesMax,
-                Long.MAX_VALUE);
     }
 
     /**

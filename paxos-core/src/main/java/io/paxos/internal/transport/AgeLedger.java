@@ -2,7 +2,6 @@
 package io.paxos.internal.transport;
 
 import io.paxos.internal.message.Message;
-import io.paxos.internal.storage.SmallFiles;
 import io.paxos.internal.storage.Storage;
 import io.paxos.internal.transport.StoredAges.Sighting;
 import io.paxos.model.MemberId;
@@ -62,7 +61,7 @@ public final class AgeLedger {
         StoredAges stored = StoredAges.empty(self.incarnation(), 0);
         try {
             if (directory.status(FILE) != null) {
-                StoredAges read = StoredAges.decode(SmallFiles.read(directory, FILE, StoredAges.BYTES_MAX));
+                StoredAges read = StoredAges.read(directory, FILE);
                 directory.force(); // The last process may have died before it forced the age that this one announces.
                 stored = read.owner().equals(self.incarnation()) ? read : stored;
             }
@@ -146,8 +145,7 @@ public final class AgeLedger {
         }
         StoredAges next = (raises ? durable.raised(boot, process) : durable).withSightings(latest);
         try {
-            SmallFiles.replace(directory, FILE, next.encode());
-            directory.force();
+            next.write(directory, FILE);
         } catch (IOException failed) {
             retryLater(raises);
             throw failed;

@@ -3,7 +3,6 @@ package io.paxos.internal.transport;
 
 import static io.paxos.internal.base.Checks.checkIo;
 
-import io.paxos.internal.storage.SmallFiles;
 import io.paxos.internal.storage.Storage;
 import io.paxos.model.MemberId;
 import java.io.IOException;
@@ -47,8 +46,7 @@ public final class ReplicaDiskAge {
             return false; // Only version 0.6.0 has used this disk.
         }
         try {
-            return StoredAges.decode(SmallFiles.read(directory, FILE, StoredAges.BYTES_MAX))
-                    .mayHaveHad(age);
+            return StoredAges.read(directory, FILE).mayHaveHad(age);
         } catch (IOException emptyOrDamaged) {
             return true;
         }
@@ -60,11 +58,7 @@ public final class ReplicaDiskAge {
         if (age == null || age.equals(copied) || !disk.isInUse().getAsBoolean()) {
             return;
         }
-        SmallFiles.replace(
-                disk.directory(),
-                FILE,
-                ledger.durable().withSightings(List.of()).encode());
-        disk.directory().force();
+        ledger.durable().withSightings(List.of()).write(disk.directory(), FILE);
         copied = age;
         ledger.onAnnounced(self, age);
     }

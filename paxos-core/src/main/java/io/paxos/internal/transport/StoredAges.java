@@ -4,6 +4,8 @@ package io.paxos.internal.transport;
 import static io.paxos.internal.base.Checks.checkIo;
 
 import io.paxos.internal.storage.Crc32c;
+import io.paxos.internal.storage.SmallFiles;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -64,6 +66,17 @@ record StoredAges(Incarnation owner, long firstKnownBoot, List<DirectoryAge> own
 
     StoredAges withSightings(List<Sighting> latest) {
         return new StoredAges(owner, firstKnownBoot, own, latest);
+    }
+
+    /** Throws if the file is missing or damaged. */
+    static StoredAges read(Storage directory, String file) throws IOException {
+        return decode(SmallFiles.read(directory, file, BYTES_MAX));
+    }
+
+    /** Replaces the file atomically and durably. */
+    void write(Storage directory, String file) throws IOException {
+        SmallFiles.replace(directory, file, encode());
+        directory.force();
     }
 
     ByteBuffer encode() {

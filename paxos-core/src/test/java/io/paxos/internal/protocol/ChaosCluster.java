@@ -40,7 +40,8 @@ final class ChaosCluster {
 
     private static final Timing TIMING = new Timing(20, 100, 200, 40);
     private static final long ANY_LIFE = -1;
-    private static final ProtocolLimits LIMITS = new ProtocolLimits(8, 1_024, 8, 64 << 10, 4_096, 4, 64);
+    private static final ProtocolLimits LIMITS =
+            new ProtocolLimits(8, 1_024, 8, 64 << 10, 4_096, 4, 64, Long.MAX_VALUE);
 
     final SplittableRandom random;
     final List<Node> nodes = new ArrayList<>();

@@ -117,7 +117,8 @@ class CommandForwarderTest {
 
     @Test
     void aLeaderThatIsFullRefusesTheWholeForward() {
-        Stepper a = Stepper.of(memory(A, members(3)), new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4));
+        Stepper a =
+                Stepper.of(memory(A, members(3)), new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4, Long.MAX_VALUE));
         Ballot mine = a.lead(B);
         Command big = new Command(Command.Kind.COMMAND, SessionId.ofNode(C), 1, 9, 0, new byte[900]);
         wanted().of(a.hear(C, new Forward(0, List.of(big))));

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 class FullLeaderReadTest {
 
     private static final Membership MEMBERS = Given.members(3, Given.MAJORITY, 1_024);
-    private static final ProtocolLimits LIMITS = new ProtocolLimits(64, 1_024, 4_096, 1 << 20, 4_096, 1_024, 8_192);
+    private static final ProtocolLimits LIMITS =
+            new ProtocolLimits(64, 1_024, 4_096, 1 << 20, 4_096, 1_024, 8_192, Long.MAX_VALUE);
 
     private final Stepper a = Stepper.of(Given.memory(A, MEMBERS), LIMITS);
     private final Stepper b = Stepper.of(Given.memory(B, MEMBERS), LIMITS);

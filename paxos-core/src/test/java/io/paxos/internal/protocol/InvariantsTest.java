@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  */
 class InvariantsTest {
 
-    private static final ProtocolLimits ONE_OPEN = new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4);
+    private static final ProtocolLimits ONE_OPEN = new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4, Long.MAX_VALUE);
 
     /** The roles of one member, wired as in {@link VotingReplica}. The test decides when to check the invariants. */
     private static final class Roles {

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 class ProposedValuesTest {
 
     /** Small enough that every queue of the core is full after one or two. */
-    private static final ProtocolLimits TINY = new ProtocolLimits(1, 1_024, 1, 1_024, 1_024, 1, 1);
+    private static final ProtocolLimits TINY = new ProtocolLimits(1, 1_024, 1, 1_024, 1_024, 1, 1, Long.MAX_VALUE);
 
     private final Stepper a = Stepper.of(memory(A, members(3)));
 

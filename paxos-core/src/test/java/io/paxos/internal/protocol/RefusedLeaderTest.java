@@ -92,7 +92,8 @@ class RefusedLeaderTest {
     @Test
     void commandsStayQueuedWhileTheLeaderPreparesAgain() {
         Stepper leader = Stepper.of(
-                memory(A, members(3)), new ProtocolLimits(1, 1 << 20, 4_096, 32L << 20, 2 << 20, 1_024, 8_192));
+                memory(A, members(3)),
+                new ProtocolLimits(1, 1 << 20, 4_096, 32L << 20, 2 << 20, 1_024, 8_192, Long.MAX_VALUE));
         Ballot mine = leader.lead(B);
         wanted().of(leader.submit(command(1, "waits")));
         leader.hear(B, new HeartbeatAck(mine, 1, ballot(9, C), mine, 0, true));

@@ -213,7 +213,7 @@ class ReplicaTest {
         return new Stepper(
                 memory(A, members(3)).known(2, 0).votes(value(4, ballot(1, B))).state(),
                 Given.plan(members(3)),
-                new ProtocolLimits(4, 1_024, 4, 1_024, 1_024, 3, 8),
+                new ProtocolLimits(4, 1_024, 4, 1_024, 1_024, 3, 8, Long.MAX_VALUE),
                 seed);
     }
 

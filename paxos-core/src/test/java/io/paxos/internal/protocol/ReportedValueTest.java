@@ -42,7 +42,8 @@ final class ReportedValueTest {
     private static final MemberId B = new MemberId(new NodeId(2), new Incarnation(0xB));
     private static final MemberId C = new MemberId(new NodeId(3), new Incarnation(0xC));
     private static final Ballot OLD = new Ballot(1, C);
-    private static final ProtocolLimits ONE_OF_EACH = new ProtocolLimits(1, 1_024, 1, 1_024, 4_096, 64, 1);
+    private static final ProtocolLimits ONE_OF_EACH =
+            new ProtocolLimits(1, 1_024, 1, 1_024, 4_096, 64, 1, Long.MAX_VALUE);
 
     @Test
     void chosenValueThatCannotBeRememberedIsProposedAgain() {

@@ -82,7 +82,7 @@ class ReplicaModel implements Model<ReplicaNode, Packet<Message>, ReplicaFact> {
     private static final long STEP_MILLIS = 2_000;
 
     private static final int ATTEMPTS_MAX = 3;
-    private static final ProtocolLimits LIMITS = new ProtocolLimits(2, 1_024, 4, 4_096, 4_096, 8, 8);
+    private static final ProtocolLimits LIMITS = new ProtocolLimits(2, 1_024, 4, 4_096, 4_096, 8, 8, Long.MAX_VALUE);
 
     private final Membership membership;
 

@@ -639,7 +639,7 @@ class DriverTest {
      */
     @Test
     void aForwardIsNoLongerThanTheQueueOfTheLeader() {
-        ProtocolLimits narrowQueue = new ProtocolLimits(1, 1_024, 4_096, 1_024, 8_192, 64, 2_048);
+        ProtocolLimits narrowQueue = new ProtocolLimits(1, 1_024, 4_096, 1_024, 8_192, 64, 2_048, Long.MAX_VALUE);
         TurnedCluster narrow =
                 new TurnedCluster(3, DriverOptions.of(TurnedCluster.TIMING, narrowQueue, 1 << 20, 1 << 20, 30_000));
         narrow.settle();

@@ -36,7 +36,8 @@ class FullWitnessTest {
     private static final String WRITE = "x".repeat(LOG_BYTES_MAX / 8);
 
     /** The leader's queue holds one write, so each write travels alone. */
-    private static final ProtocolLimits LIMITS = new ProtocolLimits(64, 2_048, 4_096, 2_048, 16 << 10, 1_024, 4_096);
+    private static final ProtocolLimits LIMITS =
+            new ProtocolLimits(64, 2_048, 4_096, 2_048, 16 << 10, 1_024, 4_096, Long.MAX_VALUE);
 
     private final TurnedCluster cluster = new TurnedCluster(
             5,

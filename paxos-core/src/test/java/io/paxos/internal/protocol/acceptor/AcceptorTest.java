@@ -67,7 +67,7 @@ import org.junit.jupiter.api.Test;
 class AcceptorTest {
 
     /** Pages of two slots or 1,024 bytes; two open votes. */
-    private static final ProtocolLimits SMALL = new ProtocolLimits(2, 1_024, 16, 1_024, 1_024, 2, 2);
+    private static final ProtocolLimits SMALL = new ProtocolLimits(2, 1_024, 16, 1_024, 1_024, 2, 2, Long.MAX_VALUE);
 
     private static final long ATTEMPT = 41;
     private static final Ballot PROMISED = ballot(5, B);
@@ -250,8 +250,9 @@ class AcceptorTest {
         Proposal one = new Proposal(1, ballot(1, A), big);
         Proposal two = new Proposal(2, ballot(1, A), Value.of(new byte[24]));
         Proposal three = new Proposal(3, ballot(1, A), bigger);
-        Bench bench =
-                new Bench(promisedFive().votes(one, two, three), new ProtocolLimits(2, 1_024, 16, 1_024, 1_024, 9, 9));
+        Bench bench = new Bench(
+                promisedFive().votes(one, two, three),
+                new ProtocolLimits(2, 1_024, 16, 1_024, 1_024, 9, 9, Long.MAX_VALUE));
         wanted().afterWrites(
                         B, new Promise(PROMISED, ATTEMPT, slots(1, 2), 0, 0, List.of(one, two), List.of(), List.of()))
                 .of(bench.prepare(B, new Prepare(PROMISED, ATTEMPT, 1)));
@@ -465,7 +466,7 @@ class AcceptorTest {
     /** A member keeps voting while it fetches a snapshot. Its prefix is stalled, so large votes could fill the heap. */
     @Test
     void voteTableAtItsByteLimitRefusesNewSlots() {
-        ProtocolLimits limits = new ProtocolLimits(1_000, 1_024, 16, 1_024, 1_024, 2, 1_000);
+        ProtocolLimits limits = new ProtocolLimits(1_000, 1_024, 16, 1_024, 1_024, 2, 1_000, Long.MAX_VALUE);
         Bench bench = new Bench(promisedFive(), limits);
         String value = "v".repeat(1_000);
         long votes = 0;
@@ -492,7 +493,8 @@ class AcceptorTest {
     void aWitnessThatLagsHoldsAtMostSixteenBatches() {
         var witness = new MemberId(A.node(), Incarnation.ofWitness(1));
         var voters = new Membership(1, List.of(witness, B, C), List.of(), new QuorumSystem.Majority(), 64);
-        Bench bench = new Bench(memory(witness, voters), new ProtocolLimits(1_000, 1_024, 16, 1_024, 1_024, 2, 1_000));
+        Bench bench = new Bench(
+                memory(witness, voters), new ProtocolLimits(1_000, 1_024, 16, 1_024, 1_024, 2, 1_000, Long.MAX_VALUE));
         long votes = 0;
         while (!bench.accept(B, proposal(2 + votes, PROMISED, "v".repeat(1_000)))
                 .writes()
@@ -505,7 +507,8 @@ class AcceptorTest {
 
     @Test
     void voteTableAtItsByteLimitStillFillsTheGapBelowItsVotes() {
-        Bench bench = new Bench(promisedFive(), new ProtocolLimits(1_000, 1_024, 16, 1_024, 1_024, 2, 1_000));
+        Bench bench =
+                new Bench(promisedFive(), new ProtocolLimits(1_000, 1_024, 16, 1_024, 1_024, 2, 1_000, Long.MAX_VALUE));
         long slot = 10;
         while (!bench.accept(B, proposal(slot, PROMISED, "v".repeat(1_000)))
                 .writes()

@@ -55,7 +55,8 @@ import org.junit.jupiter.api.Test;
 class CatchUpTest {
 
     private static final Ballot OLD = ballot(1, B);
-    private static final ProtocolLimits PAGES_OF_TWO = new ProtocolLimits(4, 1_024, 4, 1_024, 1_024, 2, 16);
+    private static final ProtocolLimits PAGES_OF_TWO =
+            new ProtocolLimits(4, 1_024, 4, 1_024, 1_024, 2, 16, Long.MAX_VALUE);
 
     private final Stepper a = Stepper.of(memory(A, members(3)), PAGES_OF_TWO);
 

@@ -66,7 +66,7 @@ class LearnerReplicationTest {
             new Membership(1, List.of(A, B, C), List.of(D.node(), E.node()), MAJORITY, ALPHA);
 
     /** Limits a page to 16 slots and 1,024 bytes. */
-    private static final ProtocolLimits SMALL = new ProtocolLimits(64, 1_024, 3, 1_024, 1_024, 16, 128);
+    private static final ProtocolLimits SMALL = new ProtocolLimits(64, 1_024, 3, 1_024, 1_024, 16, 128, Long.MAX_VALUE);
 
     private final Stepper a = Stepper.of(memory(A, THREE_AND_TWO), SMALL);
 

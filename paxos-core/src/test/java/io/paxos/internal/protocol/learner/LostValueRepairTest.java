@@ -54,7 +54,8 @@ import org.junit.jupiter.api.Test;
 class LostValueRepairTest {
 
     private static final Ballot OLD = ballot(1, B);
-    private static final ProtocolLimits PAGES_OF_TWO = new ProtocolLimits(4, 1_024, 4, 1_024, 1_024, 2, 16);
+    private static final ProtocolLimits PAGES_OF_TWO =
+            new ProtocolLimits(4, 1_024, 4, 1_024, 1_024, 2, 16, Long.MAX_VALUE);
 
     private static Proposal x(long slot) {
         return proposal(slot, OLD, "x" + slot);

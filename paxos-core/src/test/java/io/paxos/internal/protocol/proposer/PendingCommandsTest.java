@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class PendingCommandsTest {
 
     /** Limits a batch and the whole queue to 1 KiB. */
-    private static final ProtocolLimits ONE_KIB = new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4);
+    private static final ProtocolLimits ONE_KIB = new ProtocolLimits(1, 1_024, 4, 1_024, 1_024, 4, 4, Long.MAX_VALUE);
 
     private static Command one(MemberId owner, long boot, long sequence) {
         return new Command(Command.Kind.COMMAND, SessionId.ofNode(owner), boot, sequence, 0, new byte[] {1});
@@ -258,7 +258,8 @@ class PendingCommandsTest {
         int last = 12;
         for (long seed = 0; seed < 2_000; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            PendingCommands pending = new PendingCommands(new ProtocolLimits(1, 1_024, 1, 1_024, 1_024, 4, 4));
+            PendingCommands pending =
+                    new PendingCommands(new ProtocolLimits(1, 1_024, 1, 1_024, 1_024, 4, 4, Long.MAX_VALUE));
             List<Long> log = new ArrayList<>();
             for (int step = 0; step < 30; step++) {
                 if (random.nextInt(3) == 0) {

@@ -80,7 +80,8 @@ import org.junit.jupiter.api.Test;
  */
 class SlotWindowTest {
 
-    private static final ProtocolLimits TWO_OPEN = new ProtocolLimits(2, 1_024, 3, 1_024, 1_024, 16, 16);
+    private static final ProtocolLimits TWO_OPEN =
+            new ProtocolLimits(2, 1_024, 3, 1_024, 1_024, 16, 16, Long.MAX_VALUE);
 
     private final Stepper a = Stepper.of(memory(A, members(3)));
 
@@ -101,8 +102,8 @@ class SlotWindowTest {
 
     @Test
     void aBurstIsSplitIntoSlotsUntilHalfOfTheWindowIsOpen() {
-        Stepper leader =
-                Stepper.of(memory(A, members(3)), new ProtocolLimits(4, 1 << 20, 99, 9 << 20, 1 << 20, 16, 16));
+        Stepper leader = Stepper.of(
+                memory(A, members(3)), new ProtocolLimits(4, 1 << 20, 99, 9 << 20, 1 << 20, 16, 16, Long.MAX_VALUE));
         leadAndRecover(leader, B);
         Command[] burst = new Command[10];
         Arrays.setAll(burst, i -> command(i + 1, "x".repeat(SlotPacer.PIPELINED_BATCH_BYTES / 2)));
@@ -330,7 +331,7 @@ class SlotWindowTest {
     /** The transport drops frames that exceed its buffer for a peer. Each drop costs a retransmission timeout. */
     @Test
     void bytesInFlightAreBounded() {
-        ProtocolLimits limits = new ProtocolLimits(64, 1_024, 1, 1 << 20, 1_024, 64, 64);
+        ProtocolLimits limits = new ProtocolLimits(64, 1_024, 1, 1 << 20, 1_024, 64, 64, Long.MAX_VALUE);
         Stepper leader = Stepper.of(memory(A, members(3)), limits);
         Ballot mine = leadAndRecover(leader, B);
         int opened = 0;
@@ -408,7 +409,7 @@ class SlotWindowTest {
                 memory(A, members(3))
                         .promised(ballot(1, C), 9)
                         .votes(proposal(8, ballot(1, C), "eight"), proposal(9, ballot(1, C), "nine")),
-                new ProtocolLimits(2, 1_024, 3, 1_024, 1_024, 16, 2));
+                new ProtocolLimits(2, 1_024, 3, 1_024, 1_024, 16, 2, Long.MAX_VALUE));
         Prepare prepare = prepareIn(full.stand(B));
         full.force();
         Effects leads = full.hear(B, nothing(prepare));

@@ -98,7 +98,8 @@ final class Script {
                 standard.pendingBytesMax(),
                 standard.pageBytesMax(),
                 Math.toIntExact(options.getOrDefault("page-slots", (long) standard.pageSlotsMax())),
-                standard.openVotesMax());
+                standard.openVotesMax(),
+                Long.MAX_VALUE);
         Cluster made = new Cluster(plan, limits, options.getOrDefault("seed", 1L), log);
         cluster = made;
         if (words.contains("founded")) {

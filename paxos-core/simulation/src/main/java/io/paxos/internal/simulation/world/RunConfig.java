@@ -307,7 +307,8 @@ public final class RunConfig {
                 batchBytesMax * (long) pick(random, 1, 64),
                 pageBytesMax,
                 pick(random, hasLongLog ? 32 : 2, 32, 1_024),
-                openVotesMax);
+                openVotesMax,
+                Long.MAX_VALUE);
         long backlogBytesMax = pick(random, batchBytesMax, 1 << 20);
         return DriverOptions.of(timing, limits, backlogBytesMax, backlogBytesMax, STALL_MILLIS);
     }

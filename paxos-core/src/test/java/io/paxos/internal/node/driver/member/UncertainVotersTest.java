@@ -26,7 +26,7 @@ class UncertainVotersTest {
             sent -> MINORITY.contains(sent.to().number())
                     != MINORITY.contains(sent.frame().sender().node().number());
     private static final ProtocolLimits SHORT_PAGES =
-            new ProtocolLimits(64, 1 << 20, 4_096, 32L << 20, 2 << 20, 4, 8_192);
+            new ProtocolLimits(64, 1 << 20, 4_096, 32L << 20, 2 << 20, 4, 8_192, Long.MAX_VALUE);
 
     private final TurnedCluster cluster =
             new TurnedCluster(3, DriverOptions.of(TurnedCluster.TIMING, SHORT_PAGES, 1 << 20, 1 << 20, 30_000), 16);
