@@ -10,6 +10,7 @@ import io.paxos.internal.protocol.Replica;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The core knows only what members store. So this class lowers the progress of such a node to its applied slot,
  * and the core waits for it. The measure is the leader's own state machine, because a load can make all of them lag.
  *
+ * <p>In a move, the voter that leaves is a second measure. Saturated followers can lag more and more, and a successor
+ * that is no further behind leaves the group no worse than before.
+ *
  * <p>While a requested change waits for such a node, a {@link CatchUpBrake} may delay the writes a little.
  *
  * <p>Used only by the driver's thread.
@@ -33,10 +37,14 @@ final class FutureVoters {
     /** A request counts for this many election timeouts, because hosts take turns between several changes. */
     static final int REQUEST_TIMEOUTS = 8;
 
+    /** A node that lags for this many election timeouts is compared with the voters that it replaces. */
+    static final int COMPARISON_TIMEOUTS = 5;
+
     private record Request(Membership next, long atMillis) {}
 
     private record Awaited(MemberId member, CatchUpBrake brake) {}
 
+    private final MemberId self;
     private final MemberStates states;
     private final ApplyFeed feed;
     private final PauseAwareClock clock;
@@ -49,12 +57,17 @@ final class FutureVoters {
     /** The directories without a vote whose last report showed a current state machine. */
     private final Map<NodeId, MemberId> caughtUp = new TreeMap<>();
 
+    /** Since when each node without a vote has been behind this node's state machine. */
+    private final Map<NodeId, Long> laggingSinceMillis = new TreeMap<>();
+
     private @Nullable Request request;
     private @Nullable Awaited awaited;
     private long awaitedUntilMillis;
     private long awaitedLag;
 
-    FutureVoters(MemberStates states, Replica replica, PauseAwareClock clock, ApplyFeed feed, Timing timing) {
+    FutureVoters(
+            MemberId self, MemberStates states, Replica replica, PauseAwareClock clock, ApplyFeed feed, Timing timing) {
+        this.self = self;
         this.states = states;
         this.feed = feed;
         this.clock = clock;
@@ -76,7 +89,7 @@ final class FutureVoters {
         MemberStates.Report report = states.reportOf(from.node());
         long applied =
                 report != null && report.sender().equals(from) ? report.state().applied() : 0;
-        boolean isCurrent = applied >= Math.max(recentlyApplied(), history.lastChangeSlot());
+        boolean isCurrent = applied >= Math.max(appliedMin(from, applied, history.current()), history.lastChangeSlot());
         caughtUp.compute(from.node(), (node, earlier) -> isCurrent ? from : null);
         reportToBrake(from, progress, applied, !isCurrent, history.current());
         return isCurrent
@@ -87,6 +100,51 @@ final class FutureVoters {
                         progress.promised(),
                         progress.snapshotBytesReceived(),
                         progress.snapshotBytes());
+    }
+
+    /** Returns the slot that the member must have applied. Most members catch up soon, and cost no comparison. */
+    private long appliedMin(MemberId member, long applied, Membership current) {
+        long ofLeader = recentlyApplied();
+        if (applied >= ofLeader) {
+            laggingSinceMillis.remove(member.node());
+            return ofLeader;
+        }
+        long nowMillis = clock.iterationMillis();
+        long laggingMillis = nowMillis - laggingSinceMillis.computeIfAbsent(member.node(), _ -> nowMillis);
+        if (laggingMillis < COMPARISON_TIMEOUTS * timing.electionTimeoutMaxMillis()
+                || request == null
+                || nowMillis - request.atMillis >= REQUEST_TIMEOUTS * timing.electionTimeoutMaxMillis()
+                || !request.next.succeeds(current)
+                || !request.next.isVoter(member)) {
+            return ofLeader;
+        }
+        return Math.min(ofLeader, appliedByLeaving(current, request.next));
+    }
+
+    /**
+     * Asks the full voters that the change removes, and returns their highest applied slot. Returns
+     * {@code Long.MAX_VALUE} if one is silent, or if the change adds more full voters than it removes.
+     */
+    private long appliedByLeaving(Membership current, Membership next) {
+        List<MemberId> leaving = current.fullVoters().stream()
+                .filter(voter -> !next.isVoter(voter))
+                .toList();
+        if (leaving.isEmpty() || next.fullVoters().size() > current.fullVoters().size()) {
+            return Long.MAX_VALUE;
+        }
+        long oldestMillis = clock.iterationMillis() - LAG_TIMEOUTS_MAX * timing.electionTimeoutMaxMillis();
+        long highest = 0;
+        for (MemberId voter : leaving) {
+            if (voter.equals(self)) {
+                return Long.MAX_VALUE;
+            }
+            states.ask(voter.node());
+            MemberStates.Report report = states.reportOf(voter.node());
+            boolean isRecent = report != null && report.sender().equals(voter) && report.atMillis() >= oldestMillis;
+            highest = Math.max(
+                    highest, report != null && isRecent ? report.state().applied() : Long.MAX_VALUE);
+        }
+        return highest;
     }
 
     /** Returns whether this directory could get a vote at once. Only a leader with an open request knows that. */

@@ -144,7 +144,7 @@ public final class MemberDuties {
         this.uncertainVoters = new UncertainVoters(recovered, restored, core, members, feed);
         this.fetchingMembers = new FetchingMembers(timing.electionTimeoutMaxMillis());
         this.preference = new LeaderPreference(self.node(), options.preferredLeaders(), timing);
-        this.futureVoters = new FutureVoters(memberStates, replica, clock, feed, timing);
+        this.futureVoters = new FutureVoters(self, memberStates, replica, clock, feed, timing);
         this.changes = new PendingChanges(core, clock, outbox, feed, session, members, futureVoters, timing);
         this.autoJoin = new AutoJoin(
                 self, replica, clock, outbox, leaderMonitor, ports, timing, members, changes, futureVoters);

@@ -181,6 +181,53 @@ class SaturatedPromotionTest {
         assertTrue(longestWaitMillis <= 3 * beforeMillis, beforeMillis + " ms became " + longestWaitMillis);
     }
 
+    private void requestMove(TurnedNode from) {
+        leader.driver.changeMembership(
+                MembershipEdits.basedOn(2).promote(N4).remove(from.self.node()), PATIENCE_MILLIS, outcome -> {});
+    }
+
+    /** Both are too slow for the brake, like replicas on saturated hosts, so their lag only grows. */
+    @Test
+    void moveFinishesOnceTheLearnerIsNoFurtherBehindThanTheVoterThatItReplaces() {
+        TurnedNode replaced = cluster.followers().getFirst();
+        replaced.applyMillis = 6 * APPLY_MILLIS;
+        learner.applyMillis = 3 * APPLY_MILLIS;
+        requestMove(replaced);
+
+        runUntilPromoted();
+
+        assertTrue(learner.entries.size() >= replaced.entries.size() - 1, "the new voter is further behind");
+        assertTrue(leader.entries.size() > 2 * learner.entries.size(), "the leader has waited");
+    }
+
+    @Test
+    void moveWaitsWhileTheLearnerIsBehindTheVoterThatItReplaces() {
+        TurnedNode replaced = cluster.followers().get(0);
+        replaced.applyMillis = 3 * APPLY_MILLIS;
+        cluster.followers().get(1).applyStuck = true; // A voter that stays is no measure.
+        learner.applyMillis = 4 * APPLY_MILLIS;
+        requestMove(replaced);
+
+        var unusedShare = runLoad(12 * PERIOD_MILLIS);
+
+        assertFalse(isPromoted());
+    }
+
+    @Test
+    void aSilentVoterIsNoMeasureForItsSuccessor() {
+        TurnedNode replaced = cluster.followers().getFirst();
+        learner.applyMillis = 3 * APPLY_MILLIS;
+        requestMove(replaced);
+        var unusedComparison = runLoad(PERIOD_MILLIS);
+        long lastReported = replaced.entries.size();
+        cluster.down.add(replaced.self.node().number());
+
+        var unusedShare = runLoad(12 * PERIOD_MILLIS);
+
+        assertTrue(learner.entries.size() > lastReported);
+        assertFalse(isPromoted());
+    }
+
     @Test
     void leaderReportsTheDelay() {
         assertNull(slowJoin());
