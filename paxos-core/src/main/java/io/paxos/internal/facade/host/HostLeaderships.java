@@ -4,6 +4,7 @@ package io.paxos.internal.facade.host;
 import io.paxos.StateMachine;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.runtime.NodeRuntime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Gatherers;
@@ -27,13 +28,15 @@ final class HostLeaderships<M extends StateMachine> {
     void giveUp() {
         host.leaderTasks.stopAndAwait(host::groups); // before the transfers, so that two leaders' tasks do not overlap
         avoidsLeading = true;
+        List<CompletableFuture<?>> batches = new ArrayList<>();
+        CompletableFuture<?> previous = CompletableFuture.completedFuture(null);
         for (List<NodeRuntime> batch :
                 leaders().gather(Gatherers.windowFixed(TRANSFERS_MAX)).toList()) {
-            batch.forEach(NodeRuntime::avoidLeading);
-            if (!transfer(batch)) {
-                break; // The others transfer by themselves. The application must not wait for each of them.
-            }
+            previous = previous.handle((_, _) -> batch).thenCompose(this::leave);
+            batches.add(previous);
         }
+        // After a slow batch, the others follow in the background. An overloaded host would otherwise keep them long.
+        var _ = batches.stream().allMatch(this::endsInTime);
         host.replicas().forEach(replica -> replica.runtime().avoidLeading());
         host.placementNode().prepareToClose();
     }
@@ -46,7 +49,7 @@ final class HostLeaderships<M extends StateMachine> {
 
     /** Transfers the first groups at the shutdown. The others transfer when they close. */
     void transferFirst() {
-        var _ = transfer(leaders().limit(TRANSFERS_MAX).toList());
+        var _ = endsInTime(transfer(leaders().limit(TRANSFERS_MAX).toList()));
     }
 
     private Stream<NodeRuntime> leaders() {
@@ -55,10 +58,19 @@ final class HostLeaderships<M extends StateMachine> {
                 .filter(node -> node.status().fencingToken() != 0 && reachesOtherVoter(node));
     }
 
-    /** Returns whether all transfers have ended within an election timeout. */
-    private boolean transfer(List<NodeRuntime> leaders) {
-        CompletableFuture<?> transfers = CompletableFuture.allOf(
+    private CompletableFuture<Void> leave(List<NodeRuntime> batch) {
+        batch.forEach(NodeRuntime::avoidLeading);
+        return transfer(
+                batch.stream().filter(node -> node.status().fencingToken() != 0).toList());
+    }
+
+    private static CompletableFuture<Void> transfer(List<NodeRuntime> leaders) {
+        return CompletableFuture.allOf(
                 leaders.stream().map(NodeRuntime::transferBeforeClose).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Returns whether the transfers have ended within an election timeout. */
+    private boolean endsInTime(CompletableFuture<?> transfers) {
         try {
             return host.thread.await(
                     transfers::isDone, host.configuration.agentSettings().electionTimeoutMillis());
