@@ -60,6 +60,7 @@ class NodeHealthTest {
                 0,
                 0,
                 0,
+                0,
                 knownChosen,
                 List.of());
         ServiceState service =

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * replicas with queued bytes get a share. The timer measures, so the bytes of one tick can exceed the limit. With
  * thousands of such replicas, those of several ticks can. The timer stops measuring a replica without queued bytes,
  * until that is asked to accept an input.
+ *
+ * <p>Replicas keep voting while they catch up, and those votes have half that limit. A replica above its share still
+ * receives the chosen values and those for its gaps, because only they end its votes.
  */
 public final class HostLimits {
     /** The routine log lines that all replicas may write in a burst. */
@@ -35,6 +38,7 @@ public final class HostLimits {
     private static final int MEASURED_PER_TICK = 512;
 
     private final long backlogBytesMax;
+    private final long votesBytesMax;
     private final WritePermits permits;
     private final VolumeShare.Usage volumeUsage = new VolumeShare.Usage();
 
@@ -60,6 +64,7 @@ public final class HostLimits {
 
     HostLimits(long backlogBytesMax, WritePermits permits) {
         this.backlogBytesMax = backlogBytesMax;
+        this.votesBytesMax = backlogBytesMax / 2;
         this.permits = permits;
     }
 
@@ -106,11 +111,17 @@ public final class HostLimits {
         skippedTicks = 0;
         long total = 0;
         int backlogs = 0;
+        long allVoteBytes = 0;
+        int voters = 0;
         for (Share share : measured) {
             share.measure();
             total += share.allBytes;
             backlogs += share.allBytes > 0 ? 1 : 0;
+            allVoteBytes += share.voteBytes;
+            voters += share.voteBytes > 0 ? 1 : 0;
         }
+        long votesShareBytes = allVoteBytes > votesBytesMax ? votesBytesMax / voters : Long.MAX_VALUE;
+        measured.forEach(share -> share.limitVotesTo(votesShareBytes));
         long shareBytes = total > backlogBytesMax ? backlogBytesMax / backlogs : Long.MAX_VALUE;
         measured.forEach(share -> share.limitTo(shareBytes));
         measured.removeIf(Share::tryStopMeasuring);
@@ -128,6 +139,8 @@ public final class HostLimits {
         private volatile @Nullable NodeLoad load;
         private long valueBytes;
         private long allBytes;
+        private long voteBytes;
+        private volatile long votesShareBytes = Long.MAX_VALUE;
         private volatile boolean refusesCommands;
 
         /** Waiting commands do not count here, because they end only when their values arrive. */
@@ -146,6 +159,13 @@ public final class HostLimits {
             NodeLoad current = ticks.isAsleep() ? null : load;
             valueBytes = current == null ? 0 : current.valueBytes();
             allBytes = current == null ? 0 : valueBytes + current.commandBytes();
+            voteBytes = current == null ? 0 : current.voteBytes();
+        }
+
+        void limitVotesTo(long shareBytes) {
+            if (votesShareBytes != shareBytes) {
+                votesShareBytes = shareBytes;
+            }
         }
 
         void limitTo(long shareBytes) {
@@ -156,7 +176,7 @@ public final class HostLimits {
         }
 
         boolean tryStopMeasuring() {
-            if (allBytes > 0) {
+            if (allBytes > 0 || voteBytes > 0) {
                 return false;
             }
             synchronized (woken) {
@@ -211,6 +231,11 @@ public final class HostLimits {
 
         @Override
         public boolean refuses(Message message) {
+            if (votesShareBytes != Long.MAX_VALUE
+                    && message instanceof Message.Accept accept
+                    && isAboveItsVotes(accept)) {
+                return true;
+            }
             if (!refusesCommands()) {
                 return false;
             }
@@ -221,6 +246,14 @@ public final class HostLimits {
                     || message instanceof Message.CatchUpPage
                     || message instanceof Message.ChosenValues;
             return hasValues && refusesValues;
+        }
+
+        /** Reads the present votes, because the replica may have caught up since the last tick. */
+        private boolean isAboveItsVotes(Message.Accept accept) {
+            NodeLoad current = load;
+            return current != null
+                    && current.voteBytes() > votesShareBytes
+                    && accept.proposal().slot() > current.highestVote();
         }
 
         @Override

@@ -396,6 +396,7 @@ final class NonVotingReplica {
                 learner.knownChosen(),
                 0,
                 0,
+                0,
                 repair.lowestLostSlot(),
                 Math.max(catchUp.highestReported(), learner.knownChosen()),
                 List.of());

@@ -410,6 +410,7 @@ public final class Replica {
                     0,
                     0,
                     0,
+                    0,
                     List.of());
         }
         return voter.status(nowMillis);

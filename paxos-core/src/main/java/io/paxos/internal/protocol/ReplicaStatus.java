@@ -17,6 +17,7 @@ import java.util.List;
  * @param leader the ballot of the leader, which may be this replica; {@link Ballot#NONE} if unknown
  * @param knownChosen the slot up to which all chosen values are known (Raft: commit index)
  * @param highestVote the highest slot with a vote, and at least {@code knownChosen}
+ * @param voteBytes the total size of the votes above {@code knownChosen}
  * @param inFlightSlots the number of slots that this leader has proposed and that are not yet chosen
  * @param pendingBytes the size of the commands that wait at this leader for a slot
  * @param unknownSlot the lowest damaged slot that stalls this member, or 0. Either its chosen value awaits repair, or
@@ -32,6 +33,7 @@ public record ReplicaStatus(
         Ballot leader,
         long knownChosen,
         long highestVote,
+        long voteBytes,
         int inFlightSlots,
         long pendingBytes,
         long unknownSlot,

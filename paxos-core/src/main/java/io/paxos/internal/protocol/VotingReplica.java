@@ -445,6 +445,7 @@ final class VotingReplica {
                 shared.reportedLeader(),
                 learner.knownChosen(),
                 Math.max(votes.highest(), learner.knownChosen()),
+                votes.bytes(),
                 proposer.openSlots(),
                 pending.bytes(),
                 repair.lowestLostSlot() != 0 ? repair.lowestLostSlot() : proposer.undecidableSlot(),

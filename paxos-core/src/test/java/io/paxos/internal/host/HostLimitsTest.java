@@ -48,6 +48,34 @@ class HostLimitsTest {
     }
 
     @Test
+    void replicasThatCatchUpShareOneLimitOfVotes() {
+        HostParts.Load small = new HostParts.Load();
+        small.voteBytes = 50;
+        small.highestVote = 20;
+        load.voteBytes = 100;
+        load.highestVote = 20;
+        SharedLimits lagging = host.newReplica(load).limits();
+        SharedLimits modest = host.newReplica(small).limits();
+        host.limits.measure();
+        assertFalse(lagging.refuses(accept(21)));
+
+        load.voteBytes = 101;
+        host.limits.measure();
+
+        assertTrue(lagging.refuses(accept(21)));
+        assertFalse(lagging.refuses(accept(19)), "a gap");
+        assertEquals(List.of(false, false), refusals(lagging));
+        assertFalse(modest.refuses(accept(21)));
+        load.voteBytes = 0;
+        assertFalse(lagging.refuses(accept(21)), "it has caught up");
+    }
+
+    private static Message accept(long slot) {
+        return new Message.Accept(
+                ((ApplyTask.Slots) SoleVoter.slot(slot)).chosen().getFirst());
+    }
+
+    @Test
     void anOverloadedLeaderStillLetsAFollowerStart() {
         SharedLimits leader = host.newReplica(load).limits();
         assertEquals(List.of(true, false), refusalsWith(leader, 0, 1_000));

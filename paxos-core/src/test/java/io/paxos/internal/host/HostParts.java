@@ -50,6 +50,8 @@ public final class HostParts {
     public static final class Load implements NodeLoad {
         public long valueBytes;
         public long commandBytes;
+        public long voteBytes;
+        public long highestVote;
         public BooleanSupplier hasInputs = () -> false;
 
         @Override
@@ -60,6 +62,16 @@ public final class HostParts {
         @Override
         public long commandBytes() {
             return commandBytes;
+        }
+
+        @Override
+        public long voteBytes() {
+            return voteBytes;
+        }
+
+        @Override
+        public long highestVote() {
+            return highestVote;
         }
 
         @Override

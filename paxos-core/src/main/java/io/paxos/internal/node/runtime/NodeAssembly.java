@@ -38,6 +38,7 @@ import io.paxos.internal.node.work.NodeEnvironment;
 import io.paxos.internal.node.work.NodeLoad;
 import io.paxos.internal.node.work.NodeSeeds;
 import io.paxos.internal.node.work.VolumeShare;
+import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.transport.TlsMark;
 import io.paxos.internal.transport.TransportExtensions;
 import io.paxos.transport.Introduction;
@@ -234,6 +235,17 @@ final class NodeAssembly {
             @Override
             public long commandBytes() {
                 return limiter.bytes() + publisher.status().replica().pendingBytes();
+            }
+
+            @Override
+            public long voteBytes() {
+                ReplicaStatus status = publisher.status().replica();
+                return status.highestReported() > status.knownChosen() ? status.voteBytes() : 0;
+            }
+
+            @Override
+            public long highestVote() {
+                return publisher.status().replica().highestVote();
             }
 
             @Override

@@ -9,6 +9,16 @@ public interface NodeLoad {
     /** Returns the bytes of commands that wait for a slot or a result. */
     long commandBytes();
 
+    /** Returns the size of the open votes while the node lacks chosen values, and otherwise 0. */
+    default long voteBytes() {
+        return 0;
+    }
+
+    /** Returns the highest slot of those votes. */
+    default long highestVote() {
+        return 0;
+    }
+
     /** Returns whether a periodic check outside the driver has unfinished work. */
     default boolean needsTicks() {
         return false;

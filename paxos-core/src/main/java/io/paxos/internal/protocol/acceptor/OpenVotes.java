@@ -48,7 +48,7 @@ public final class OpenVotes {
     }
 
     /** Returns the total size of the votes' values. */
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 

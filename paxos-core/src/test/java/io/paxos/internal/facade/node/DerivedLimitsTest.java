@@ -3,7 +3,11 @@ package io.paxos.internal.facade.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.paxos.Internals;
+import io.paxos.StateMachine;
 import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.model.Entry;
+import io.paxos.testing.TestCluster;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -47,6 +51,24 @@ class DerivedLimitsTest {
                         .mapToObj(bytes -> new ProtocolLimits(64, MIB, 1, MIB, MIB, 1, 64, bytes))
                         .map(limits -> limits.openVotesBytesMax() / MIB)
                         .toList());
+    }
+
+    @Test
+    void aNodeTakesTheLimitOfItsVotesFromItsHeap() {
+        long shareBytes = Runtime.getRuntime().maxMemory() / 8;
+        int batchBytes = (int) Math.min(64 * MIB, shareBytes / 100); // The share then lies within the allowed range.
+        try (TestCluster<?> cluster = TestCluster.builder(() -> (StateMachine) Entry::command)
+                .voters(1)
+                .configure(node -> node.batchBytesMax(batchBytes))
+                .start()) {
+            var options = Internals.localOf(cluster.node(1))
+                    .configuration()
+                    .settings()
+                    .options();
+
+            assertEquals(
+                    Math.min(shareBytes, 128L * batchBytes), options.limits().openVotesBytesMax());
+        }
     }
 
     @Test

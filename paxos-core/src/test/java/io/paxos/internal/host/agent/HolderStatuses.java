@@ -54,6 +54,7 @@ final class HolderStatuses {
                 0,
                 0,
                 0,
+                0,
                 9,
                 List.of());
         var snapshots = new SnapshotStatus(0, 0, false, SnapshotId.NONE, NodeId.NONE, 0, 0, 0, 0, 0);

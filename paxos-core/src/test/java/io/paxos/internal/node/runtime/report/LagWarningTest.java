@@ -25,7 +25,7 @@ class LagWarningTest {
 
     private void poll(long second, Ballot leader, long chosen, long applied, boolean isFetching) {
         var replica = new ReplicaStatus(
-                role, FoundingId.NONE, List.of(), leader, leader, chosen, chosen, 0, 0, 0, chosen, List.of());
+                role, FoundingId.NONE, List.of(), leader, leader, chosen, chosen, 0, 0, 0, 0, chosen, List.of());
         String warning = lagWarning.poll(replica, applied, isFetching, 1_000 * second);
         if (warning != null) {
             warnings.add(warning);
