@@ -4,15 +4,21 @@ package io.paxos.transport.netty;
 import static io.paxos.transport.netty.internal.member.Fixtures.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.Internals;
 import io.paxos.NodeStartException;
 import io.paxos.PaxosHost;
 import io.paxos.PaxosNode;
 import io.paxos.PaxosServer;
 import io.paxos.StateMachine;
+import io.paxos.internal.storage.FileStorage;
+import io.paxos.internal.transport.AgeLedger;
+import io.paxos.internal.transport.DirectoryAge;
 import io.paxos.model.Entry;
+import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +30,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -143,6 +150,33 @@ class OldCopyTest {
         Files.delete(groups.resolve(".mounted"));
         start(2, role, nodes.directory(2)).awaitReady(TIMEOUT);
         assertEquals(1, write().length);
+    }
+
+    /** Otherwise a copy of the replicas from before the last votes would be accepted after a shutdown. */
+    @Test
+    void aClosedHostHasRecordedTheLastAgeOfItsReplicas() throws IOException {
+        SocketNodes.ALL.forEach(number -> start(number, Role.HOST, nodes.directory(number)));
+        running.values().forEach(server -> server.awaitReady(TIMEOUT));
+        Path ofReplicas = nodes.directory(2).resolve("groups").resolve(".age");
+        writeUntilTheFileChanges(ofReplicas);
+        MemberId self = Internals.runtimeOf((PaxosHost<?>) running.get(2))
+                .placementNode()
+                .runtime()
+                .status()
+                .self();
+        assertEquals(1, write().length);
+
+        running.get(2).close();
+
+        DirectoryAge last = ledgerOf(ofReplicas, self).age();
+        assertNotNull(last);
+        assertEquals(last, ledgerOf(ageFile(2, Role.HOST), self).lastSeenOf(self));
+    }
+
+    private AgeLedger ledgerOf(Path file, MemberId self) throws IOException {
+        Path directory = Files.createTempDirectory(home, "ledger");
+        Files.copy(file, directory.resolve("age"));
+        return new AgeLedger(new FileStorage(directory), self, 1, 1, Assertions::fail);
     }
 
     private PaxosServer start(int number, Role role, Path directory) {

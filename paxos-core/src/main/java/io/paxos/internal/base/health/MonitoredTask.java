@@ -20,6 +20,7 @@ public enum MonitoredTask {
     EVENTS("a read of events", Ends.SOON, 30, "readers need another member"),
     ADDRESSES("storing the members' addresses", Ends.AT_SUCCESS, 30, "a restart may not find the members"),
     AGES("storing the file age", Ends.AT_SUCCESS, 30, "an old copy of a directory may get a vote"),
+    JOINS("storing the file joins", Ends.AT_SUCCESS, 30, "an abandoned learner may stay after a restart"),
     PERMIT("checking or deleting the file found", Ends.AT_SUCCESS, 30, "check the rights of the directory"),
     VALIDATION("validate(), keys() or requiredRelease()", Ends.SOON, 10, "commands may wait for it"),
     LISTENER("the NodeListener", Ends.SOON, 30, "it may miss events"),

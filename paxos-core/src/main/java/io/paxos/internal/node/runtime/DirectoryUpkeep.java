@@ -8,6 +8,7 @@ import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.node.driver.Driver;
 import io.paxos.internal.node.work.FoundingPermit;
+import io.paxos.internal.node.work.JoinsFile;
 import io.paxos.internal.node.work.PermitWatch;
 import io.paxos.internal.node.work.ReportInbox;
 import io.paxos.internal.transport.AgeLedger;
@@ -22,13 +23,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Follows the {@link FoundingPermit} and stores the {@link AgeLedger}. A lone node and a host's placement have one
- * instance each, and a group's replica has none.
+ * Follows the {@link FoundingPermit} and stores the {@link AgeLedger} and the {@link JoinsFile}. A lone node and a
+ * host's placement have one instance each, and a group's replica has none.
  */
 final class DirectoryUpkeep {
     private static final Logger LOG = Loggers.of(DirectoryUpkeep.class);
 
     private final PermitWatch permit;
+    private final JoinsFile joins;
     private final AgeLedger ages;
     private final @Nullable ReplicaDiskAge replicaAge;
     private final Executor fileThread;
@@ -50,6 +52,7 @@ final class DirectoryUpkeep {
             throws IOException {
         DurableState recovered = node.journal().recovered();
         this.permit = new PermitWatch(files.permit(), recovered, node.settings().plan(), driver, inbox);
+        this.joins = new JoinsFile(node.directory(), driver.autoJoin());
         this.fileThread = fileThread;
         this.tasks = tasks;
         this.ages = new AgeLedger(
@@ -74,15 +77,17 @@ final class DirectoryUpkeep {
                 isQueued.set(false);
                 attempt(MonitoredTask.PERMIT, () -> permit.poll(belongsToCluster));
                 attempt(MonitoredTask.AGES, this::storeAges);
+                attempt(MonitoredTask.JOINS, joins::storeChanges);
             });
         }
     }
 
-    /** Stores the last ages, and deletes a permit that was used a moment ago. The file thread must have ended. */
+    /** Stores the last changes, and deletes a permit that was used a moment ago. The file thread must have ended. */
     void finish(boolean belongsToCluster) throws IOException {
         permit.poll(belongsToCluster);
         storeAges();
         ages.store(); // This records the last age of the replicas' disk.
+        joins.storeChanges();
     }
 
     private void storeAges() throws IOException {

@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import io.paxos.internal.base.health.Problem;
+import io.paxos.internal.journal.MemoryStorage;
 import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.command.SubmissionLimiter;
+import io.paxos.internal.node.work.JoinsFile;
 import io.paxos.internal.protocol.Notice;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
 import io.paxos.internal.protocol.Timing;
+import io.paxos.internal.storage.Storage;
 import io.paxos.model.Incarnation;
 import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
@@ -41,8 +46,10 @@ final class AutoJoinCluster {
     static final class Pod {
         final MemberId directory;
         final RecordLog log = new RecordLog();
+        final Storage files = new MemoryStorage();
         List<NodeId> declared = List.of();
         long boot;
+        JoinsFile joins;
 
         /** Null while the pod is down. */
         TurnedNode process;
@@ -117,6 +124,7 @@ final class AutoJoinCluster {
                 1,
                 random.nextLong(),
                 Set.copyOf(declared));
+        pod.joins = new JoinsFile(pod.files, pod.process.driver.autoJoin());
         pod.process.reachable =
                 node -> pods.stream().anyMatch(other -> other.node().equals(node) && connects(pod, other));
     }
@@ -146,6 +154,7 @@ final class AutoJoinCluster {
         List<Pod> running = running();
         for (Pod pod : running) {
             pod.process.turn(nowMillis);
+            assertDoesNotThrow(pod.joins::storeChanges);
             pod.declared.forEach(node -> pod.listedAtMillis.put(node, nowMillis));
             updateHistory(pod.process);
         }

@@ -11,6 +11,7 @@ import io.paxos.internal.node.driver.member.ChangeOutcome;
 import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.protocol.StartMode;
+import io.paxos.internal.protocol.Timing;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -408,6 +409,79 @@ class AutoJoinSchedulesTest {
 
         assertEquals(List.of(), learners());
         assertTrue(cluster.hasSettledOn(voters));
+    }
+
+    @Test
+    void anAbandonedGrowthLeavesNoLearnerIfAllVotersRestartAtOnce() {
+        List<Pod> voters = found(THREE);
+        beginGrowth(voters).forEach(cluster::delete);
+        cluster.run(2_000);
+
+        voters.forEach(voter -> cluster.restart(voter, THREE));
+        cluster.run(10_000);
+
+        assertEquals(List.of(), learners());
+        assertTrue(cluster.hasSettledOn(voters));
+    }
+
+    @Test
+    void aLearnerStaysIfTheOperatorHasAddedItAgainWhileAVoterWasDown() {
+        List<Pod> voters = found(THREE);
+        beginGrowth(voters).forEach(cluster::delete);
+        cluster.run(2_000);
+        voters.getLast().process = null;
+        voters.subList(0, 2).forEach(voter -> cluster.restart(voter, THREE));
+        runUntil(() -> learners().isEmpty());
+        cluster.run(2_000);
+        assertInstanceOf(
+                ChangeOutcome.Done.class, change(voters.getFirst(), edits -> edits.addLearner(new NodeId(4), "")));
+
+        cluster.restart(voters.getLast(), THREE);
+        cluster.run(10_000);
+
+        assertEquals(AutoJoinCluster.ids(4), learners());
+    }
+
+    @Test
+    void aLearnerStaysWhileTheListsOmitItOnlyBriefly() {
+        List<Pod> voters = found(THREE);
+        beginGrowth(voters).forEach(cluster::delete);
+        cluster.run(2_000);
+        long waitMillis = 4 * Timing.DEFAULT.electionTimeoutMaxMillis();
+
+        voters.forEach(voter -> cluster.restart(voter, THREE));
+        cluster.run(waitMillis - AutoJoinCluster.TICK_MILLIS);
+        assertTrue(cluster.hasSettledOn(voters), "the voters could have removed the learners");
+        voters.forEach(voter -> cluster.restart(voter, FIVE));
+        cluster.run(10_000);
+
+        assertEquals(AutoJoinCluster.ids(4, 5), learners());
+    }
+
+    @Test
+    void aVoterThatIsConnectedButSilentIsRemovedWithOneCommand() {
+        List<Pod> voters = found(THREE);
+        NodeId paused = voters.getLast().node();
+        cluster.delete(voters.getLast());
+        voters.subList(0, 2).forEach(voter -> voter.process.reachable = _ -> true);
+        cluster.run(10_000);
+
+        assertInstanceOf(ChangeOutcome.Done.class, change(voters.getFirst(), edits -> edits.remove(paused)));
+    }
+
+    @Test
+    void aListedVoterIsNotRemovedWhileItRunsWithoutAutomaticJoinsOrOnANewDirectory() {
+        List<Pod> voters = found(THREE);
+        Pod last = voters.getLast();
+        cluster.restart(last, THREE, StartMode.JOIN);
+        cluster.run(10_000);
+        assertInstanceOf(ChangeOutcome.Refused.class, change(voters.getFirst(), edits -> edits.remove(last.node())));
+
+        replace(last).process.applyStuck = true;
+        cluster.run(10_000);
+
+        assertTrue(cluster.voters().contains(last.directory));
+        assertInstanceOf(ChangeOutcome.Refused.class, change(voters.getFirst(), edits -> edits.remove(last.node())));
     }
 
     @Test

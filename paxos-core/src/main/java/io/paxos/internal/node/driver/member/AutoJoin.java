@@ -20,6 +20,7 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The leader withdraws its request when the plan changes. Suppose that C's new directory needs minutes to catch up,
  * and the old one returns meanwhile. The old one then keeps its vote.
  *
- * <p>Each voter requests the removal of the {@link AbandonedJoins} that it knows. The leader may have restarted last,
- * and then knows none.
+ * <p>Each voter requests the removal of the {@link AbandonedJoins} that it knows. The leader may have been down
+ * during the join, and then knows none.
  *
- * <p>Any thread may call {@link #problems}. Only the driver's thread calls the others.
+ * <p>Any thread may call {@link #problems} and {@link #joiningLearners}. Only the driver's thread calls the others.
  */
 public final class AutoJoin {
     /** A request ends after this many maximum election timeouts, so that the health can show its obstacle. */
@@ -97,6 +98,16 @@ public final class AutoJoin {
     /** Turns automatic joins on. Call it before the first iteration. */
     public void declare(List<NodeId> voters) {
         declared = voters;
+    }
+
+    /** Takes the {@link #joiningLearners} of an earlier process. Call it before the first iteration. */
+    public void restoreJoiningLearners(Map<NodeId, Long> stored) {
+        abandoned.restore(stored);
+    }
+
+    /** Returns the learners that automatic joins have added, each with a version of the membership that has it. */
+    public Map<NodeId, Long> joiningLearners() {
+        return abandoned.remembered();
     }
 
     /** Returns the reasons for the health. */
