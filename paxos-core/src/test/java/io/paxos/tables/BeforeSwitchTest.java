@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.internal.tables.state.CatalogKeys;
+import io.paxos.typed.Codec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,33 @@ class BeforeSwitchTest {
     private static void assertWaits(Executable call) {
         Throwable cause = assertThrows(CompletionException.class, call).getCause();
         assertEquals(NOT_READY, assertInstanceOf(TableException.class, cause).reason());
+    }
+
+    enum Status {
+        SENT;
+
+        @Override
+        public String toString() {
+            return "In the post";
+        }
+    }
+
+    record Parcel(Status status) {}
+
+    @Test
+    void anIndexFindsARowWhoseOldFormatHasAnotherSpelling() {
+        try (var cluster = SwitchedCluster.start(1, TableMachine::new)) {
+            Tables tables = cluster.machine(cluster.node(1)).tables();
+            Table<Integer, Parcel> parcels = table(Parcel.class);
+            Table<Integer, String> raw = Table.of(parcels.name(), Integer.class, Codec.STRING);
+            Index<Integer, Parcel> byStatus = parcels.index("status");
+            beforeSwitch(tables, rows -> rows.put(parcels, 0, new Parcel(Status.SENT)));
+            assertEquals(Optional.of("{\"status\":\"In the post\"}"), tables.read(rows -> rows.get(raw, 0)));
+
+            assertEquals(
+                    List.of(0),
+                    tables.read(rows -> rows.scan(byStatus).prefix(Status.SENT).keys()));
+        }
     }
 
     @Test

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.paxos.internal.tables.catalog.CatalogChanges;
 import io.paxos.internal.tables.state.CatalogKeys;
 import io.paxos.testing.TableCheck;
@@ -116,6 +117,42 @@ class SchemaChangesTest {
     }
 
     @Test
+    void aRenamedConstantIsRefusedAndANewOneIsNot() {
+        enum Old {
+            NEW
+        }
+        enum More {
+            NEW,
+            PAID
+        }
+        enum Renamed {
+            OPEN,
+            PAID
+        }
+        record First(Old status) {}
+        record Second(More status) {}
+        record Third(Renamed status) {}
+        put(table(First.class), 0, new First(Old.NEW));
+        put(table(Second.class), 1, new Second(More.PAID));
+
+        assertRefused(INCOMPATIBLE, "lacks the stored constants [status.NEW]", () -> get(table(Third.class), 1));
+        assertEquals(new Third(Renamed.PAID), get(table(Third.class).dropping("status.NEW"), 1));
+        assertEquals(new First(Old.NEW), get(table(First.class), 0));
+    }
+
+    @Test
+    void aRenameThatCouldNotReachEachOccurrenceIsRefused() {
+        record Tree(String title, List<Tree> children) {}
+        record Box(Commented job) {}
+        record OpenBox(Object job) {}
+        put(table(Box.class).renamed("job.note", "comment"), 0, new Box(new Commented("a", 0)));
+
+        assertRefused(INCOMPATIBLE, "the field job has renamed", () -> get(table(OpenBox.class), 0));
+        assertRefused(
+                INCOMPATIBLE, "can contain itself", () -> get(table(Tree.class).renamed("name", "title"), 0));
+    }
+
+    @Test
     void aWiderTypeIsAcceptedAndOldCodeRefusesOnlyAValueThatItWouldChange() {
         put(table(Job.class), 0, job(0));
         fill(on(1), table(Wider.class), 2, key -> new Wider("a", 5 + key / 2.0));
@@ -179,7 +216,7 @@ class SchemaChangesTest {
 
     sealed interface NewLine {}
 
-    @com.fasterxml.jackson.annotation.JsonTypeName("Item")
+    @JsonTypeName("Item")
     record NewItem(String article, BigDecimal price) implements NewLine {}
 
     @Test

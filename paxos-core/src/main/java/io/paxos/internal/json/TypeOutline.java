@@ -10,10 +10,12 @@ import java.util.Set;
  *
  * @param type such as {@code long}, {@code Instant}, {@code enum}, {@code list of object} or {@code any}
  * @param isPrimitive whether a missing value is read as 0 or false
+ * @param containsItself whether an object of this class can occur again inside it, where it counts as {@code any}
  * @param constants the stored names of an enum
  * @param fields those of an object, also inside lists and maps. A sealed type has those of all its kinds
  */
-public record TypeOutline(String type, boolean isPrimitive, List<String> constants, List<NamedField> fields) {
+public record TypeOutline(
+        String type, boolean isPrimitive, boolean containsItself, List<String> constants, List<NamedField> fields) {
     public static final String LIST = "list of ";
     public static final String MAP = "map of ";
     public static final String OBJECT = "object";
@@ -30,11 +32,11 @@ public record TypeOutline(String type, boolean isPrimitive, List<String> constan
     public record NamedField(String name, List<String> aliases, TypeOutline outline) {}
 
     static TypeOutline of(String type) {
-        return new TypeOutline(type, false, List.of(), List.of());
+        return new TypeOutline(type, false, false, List.of(), List.of());
     }
 
     TypeOutline inside(String container) {
-        return new TypeOutline(container + type, false, constants, fields);
+        return new TypeOutline(container + type, false, containsItself, constants, fields);
     }
 
     public static boolean isNumber(String type) {

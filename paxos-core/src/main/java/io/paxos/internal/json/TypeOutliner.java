@@ -23,6 +23,7 @@ import java.util.Calendar;
 import java.util.Collection;
 import java.util.Currency;
 import java.util.Date;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,8 @@ final class TypeOutliner {
     /** The classes around the current one. */
     private final List<Class<?>> enclosing = new ArrayList<>();
 
+    private final Set<Class<?>> repeated = new HashSet<>();
+
     private int nameChars;
 
     TypeOutliner(Jackson jackson) {
@@ -88,7 +92,7 @@ final class TypeOutliner {
     private TypeOutline ofClass(Class<?> type, List<Type> arguments) {
         String scalar = scalarNameOf(type);
         if (scalar != null) {
-            return new TypeOutline(scalar, type.isPrimitive() && type != char.class, List.of(), List.of());
+            return new TypeOutline(scalar, type.isPrimitive() && type != char.class, false, List.of(), List.of());
         }
         if (type.isArray()) {
             return outlineOf(type.getComponentType()).inside(TypeOutline.LIST);
@@ -103,6 +107,7 @@ final class TypeOutliner {
             return (arguments.size() == 2 ? outlineOf(arguments.getLast()) : any()).inside(TypeOutline.MAP);
         }
         if (enclosing.contains(type) || enclosing.size() == DEPTH_MAX) {
+            repeated.add(type);
             return any();
         }
         enclosing.add(type);
@@ -139,7 +144,7 @@ final class TypeOutliner {
         List<String> names =
                 isListed ? constants.stream().map(JsonSlice::content).toList() : List.of();
         names.forEach(name -> nameChars += name.length());
-        return new TypeOutline(TypeOutline.ENUM, false, names, List.of());
+        return new TypeOutline(TypeOutline.ENUM, false, false, names, List.of());
     }
 
     private TypeOutline ofOwnClass(Class<?> type) {
@@ -149,7 +154,7 @@ final class TypeOutliner {
                 .findFirst();
         if (wrapped.isPresent()) {
             TypeOutline inner = ofMember(wrapped.get());
-            return new TypeOutline(inner.type(), false, inner.constants(), inner.fields());
+            return new TypeOutline(inner.type(), false, inner.containsItself(), inner.constants(), inner.fields());
         }
         List<Class<?>> kinds = kindsOf(type);
         if (kinds.isEmpty() || wrapsItsKinds(type) || nameChars >= NAME_CHARS_MAX) {
@@ -167,7 +172,12 @@ final class TypeOutliner {
                 fields.merge(field.name(), field, TypeOutliner::ofTwoKinds);
             }
         }
-        return new TypeOutline(TypeOutline.OBJECT, false, List.of(), List.copyOf(fields.values()));
+        return new TypeOutline(
+                TypeOutline.OBJECT,
+                false,
+                kinds.stream().anyMatch(repeated::contains) || repeated.contains(type),
+                List.of(),
+                List.copyOf(fields.values()));
     }
 
     private static NamedField ofTwoKinds(NamedField one, NamedField other) {

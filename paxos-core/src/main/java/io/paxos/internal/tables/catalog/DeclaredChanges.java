@@ -25,6 +25,11 @@ public record DeclaredChanges(
     /** One change of a type. Its function gets the JSON of a former value, and returns that of the next one. */
     public record Conversion(TypeOutline from, UnaryOperator<byte[]> function) {}
 
+    /** Returns the fields that are renamed or converted. */
+    List<String> paths() {
+        return Catalog.union(formerNames.keySet(), conversions.keySet());
+    }
+
     public DeclaredChanges dropping(List<String> fields) {
         return new DeclaredChanges(new TreeSet<>(Catalog.union(dropped, fields)), formerNames, conversions);
     }

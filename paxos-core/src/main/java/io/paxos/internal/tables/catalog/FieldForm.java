@@ -19,6 +19,14 @@ public record FieldForm(List<String> types, List<String> constants, List<StoredF
         return types.stream().allMatch(stored -> TypeOutline.areCompatible(stored, type));
     }
 
+    /** Returns whether a field inside this form has been renamed or converted. */
+    boolean hasChanges() {
+        return fields.stream()
+                .anyMatch(field -> field.names().size() > 1
+                        || field.forms().size() > 1
+                        || field.forms().getFirst().hasChanges());
+    }
+
     /** Returns the field that has or has had this name. */
     Optional<StoredField> fieldNamed(String name) {
         return fields.stream().filter(field -> field.names().contains(name)).findFirst();

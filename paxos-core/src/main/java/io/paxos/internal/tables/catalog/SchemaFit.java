@@ -39,8 +39,7 @@ public final class SchemaFit {
     public SchemaFit(TypeOutline record, DeclaredChanges changes, Catalog stored) {
         this.changes = changes;
         this.retired = Catalog.union(stored.retired(), changes.dropped());
-        for (String path : Catalog.union(
-                changes.formerNames().keySet(), changes.conversions().keySet())) {
+        for (String path : changes.paths()) {
             checkArgument(record.find(path).isPresent(), "this code renames or converts " + path + ", but lacks it");
         }
         if (!stored.row().accepts(record.type())) {
@@ -67,6 +66,8 @@ public final class SchemaFit {
     }
 
     private Fitted fit(String path, List<FieldStep> steps, TypeOutline code, FieldForm stored) {
+        requireVisibleFields(path, code, stored);
+        requireNoRenamedConstant(path, code, stored);
         var level = new Level(path, steps, new HashMap<>(), new HashMap<>());
         List<StoredField> fields = new ArrayList<>(stored.fields());
         List<StoredField> unused = new ArrayList<>(stored.fields());
@@ -144,6 +145,36 @@ public final class SchemaFit {
                     "this code lacks the stored fields " + missing + ", and has the new fields " + added
                             + ". For a rename, declare Table.renamed. Otherwise declare Table.dropping");
         }
+    }
+
+    /** An index would find no row for the new name. */
+    private void requireNoRenamedConstant(String path, TypeOutline code, FieldForm stored) {
+        List<String> missing = surplusOf(path, stored.constants(), code.constants());
+        List<String> added = surplusOf(path, code.constants(), stored.constants());
+        if (!missing.isEmpty() && !added.isEmpty()) {
+            throw new IllegalArgumentException("this code lacks the stored constants " + missing + ", and has the new"
+                    + " constants " + added + ". For a rename, keep the stored name with @JsonProperty. Otherwise"
+                    + " declare Table.dropping");
+        }
+    }
+
+    private List<String> surplusOf(String path, List<String> constants, List<String> others) {
+        return constants.stream()
+                .filter(name -> !others.contains(name) && !isRetired(path, List.of(name)))
+                .map(name -> path + name)
+                .toList();
+    }
+
+    /** A translation reaches only the fields that the outline lists. Any other would silently be read as null. */
+    private void requireVisibleFields(String path, TypeOutline code, FieldForm stored) {
+        String subject = path.isEmpty() ? "the row" : "the field " + path.substring(0, path.length() - 1);
+        checkArgument(
+                !code.type().endsWith(TypeOutline.ANY) || !stored.hasChanges(),
+                subject + " has renamed or converted fields, so it needs a type that lists them");
+        checkArgument(
+                !code.containsItself() || changes.paths().stream().noneMatch(changed -> changed.startsWith(path)),
+                subject + " can contain itself, so its fields cannot be renamed or converted; keep a stored name with"
+                        + " @JsonProperty, or add a field");
     }
 
     /** Gives an unknown field the name under which a message reports it, or {@code dropping} releases it. */

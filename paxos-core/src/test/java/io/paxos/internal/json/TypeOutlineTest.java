@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.json;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.annotation.JsonNaming;
+
+/** The members of one cluster may have different versions of Jackson, and must still agree on the catalog. */
+final class TypeOutlineTest {
+    enum Status {
+        @JsonProperty("new")
+        NEW
+    }
+
+    record Id(@JsonValue UUID value) {}
+
+    sealed interface Payment {}
+
+    record Card(String number, long cents) implements Payment {}
+
+    record Cash(long cents) implements Payment {}
+
+    static final class Wallet {
+        Date opened;
+        transient int cache;
+    }
+
+    @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+    record Order(
+            Id orderId,
+            @JsonProperty("state") @JsonAlias("was") Status status,
+            Optional<Integer> rank,
+            Map<String, List<Payment>> payments,
+            Wallet wallet,
+            Object extra,
+            Set<Order> parts) {}
+
+    private static String print(TypeOutline outline) {
+        return outline.type()
+                + (outline.constants().isEmpty() ? "" : outline.constants())
+                + (outline.fields().isEmpty()
+                        ? ""
+                        : outline.fields().stream()
+                                .map(field -> field.name() + (field.aliases().isEmpty() ? "" : field.aliases()) + ": "
+                                        + print(field.outline()))
+                                .collect(Collectors.joining(", ", "(", ")")));
+    }
+
+    @Test
+    void bothVersionsOfJacksonGiveTheStoredNamesAndTypes() {
+        for (Jackson jackson : List.of(JsonSamples.JACKSON_2, JsonSamples.JACKSON_3)) {
+            assertEquals(
+                    "object(order_id: UUID, state[was]: enum[new], rank: int,"
+                            + " payments: map of list of object(number: String, cents: long),"
+                            + " wallet: object(opened: Instant), extra: any, parts: list of any)",
+                    print(new TableJson<>(Order.class, List.of(jackson)).outline()));
+        }
+    }
+}
