@@ -51,7 +51,8 @@ final class SimulatedTables {
         this.random = random;
         var limits = run.cluster.driverOptions().limits();
         int commandBytesMax = (int) Math.min(limits.batchBytesMax() - 128, run.cluster.config().submittedBytesMax / 2);
-        this.batcher = new UpdateBatcher(Math.min(commandBytesMax, random.nextBoolean() ? 600 : 100_000));
+        int smallBytes = run.hasIndexes() ? 2_000 : 600; // A catalog must fit into one command.
+        this.batcher = new UpdateBatcher(Math.min(commandBytesMax, random.nextBoolean() ? smallBytes : 100_000));
         tick();
     }
 

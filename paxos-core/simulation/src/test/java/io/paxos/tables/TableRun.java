@@ -63,6 +63,9 @@ final class TableRun {
             if (!history.onApplied(entry)) {
                 cluster.reportViolation("SameEvents", "replicas emit different events at " + entry.position());
             }
+            if (indexes != null) {
+                indexes.onApplied(replica);
+            }
             return result;
         }
 
@@ -103,6 +106,7 @@ final class TableRun {
     /** Only odd seeds have a queue, because it makes a run longer. */
     private final @Nullable QueueRun queue;
 
+    private @Nullable IndexRun indexes;
     private boolean hasFaults = true;
     private long lastOperation;
 
@@ -131,6 +135,16 @@ final class TableRun {
         this.queue = seed % 2 == 0 ? null : new QueueRun(this, scheduler.independentRandom("queue"));
     }
 
+    /** Adds the calls of an {@link IndexRun}. They have their own random numbers. */
+    TableRun withIndexes() {
+        indexes = new IndexRun(this, cluster.scheduler().independentRandom("indexes"));
+        return this;
+    }
+
+    boolean hasIndexes() {
+        return indexes != null;
+    }
+
     /** Throws an {@link AssertionError} for any violation. */
     void execute() {
         var faults = new FaultInjector(cluster);
@@ -147,6 +161,9 @@ final class TableRun {
         if (queue != null) {
             queue.begin(faultMicros);
         }
+        if (indexes != null) {
+            indexes.begin(faultMicros);
+        }
         runUntil(faultMicros, () -> false);
         membership.end();
         faults.end();
@@ -156,6 +173,9 @@ final class TableRun {
         runUntil(SETTLE_MICROS, () -> cluster.hasConverged() && membership.unfinishedChange() == null);
         if (queue != null) {
             queue.check();
+        }
+        if (indexes != null) {
+            indexes.check();
         }
         contend();
         assertTrue(runUntil(SETTLE_MICROS, cluster::hasConverged), "the replicas have not converged");

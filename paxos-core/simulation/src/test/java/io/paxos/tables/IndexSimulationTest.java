@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.tables;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.build.Effort;
+import io.paxos.build.PlantedBug;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Adds an {@link IndexRun} to the simulated runs of tables. Replay a seed with {@code -Dindexes.seed=N}. */
+@Tag("simulation")
+class IndexSimulationTest {
+    private static final int PLANTED_SEEDS_MAX = 200;
+
+    /** A property reaches the copy of this class that runs with the bug. */
+    private static final String FIRST_SEED = "indexes.planted.seed";
+
+    @Test
+    void eachIndexEqualsItsTableAndEachMigrationRunsOnceUnderAllFaults() {
+        int seeds = Integer.getInteger("indexes.seeds", Effort.of(30, 10_000));
+        Long only = Long.getLong("indexes.seed");
+        Map<String, Integer> ends = only == null ? search(1, seeds) : search(only, 1);
+        if (only == null) {
+            assertTrue(ends.get("Settled") > seeds / 3 && ends.get("IndexedState") > 10 * seeds, ends::toString);
+            assertTrue(ends.keySet().containsAll(List.of("DUPLICATE", "INCOMPATIBLE", "NOT_READY")), ends::toString);
+        }
+    }
+
+    private static Map<String, Integer> search(long first, int seeds) {
+        Map<String, Integer> ends = new TreeMap<>();
+        for (long seed = first; seed < first + seeds; seed++) {
+            TableRun run = new TableRun(seed).withIndexes();
+            try {
+                run.execute();
+            } catch (AssertionError | RuntimeException violation) {
+                throw new AssertionError("-Dindexes.seed=" + seed + ": " + violation.getMessage(), violation);
+            }
+            run.ends.forEach((end, count) -> ends.merge(end, count, Integer::sum));
+        }
+        return ends;
+    }
+
+    /** {@link PlantedBug} calls this with the changed class. */
+    void searchUntilAViolation() {
+        search(Long.getLong(FIRST_SEED), PLANTED_SEEDS_MAX);
+    }
+
+    /** @param firstSeed begins the search. It is the seed that has found the bug, but a later one may do so too */
+    record IndexTrap(String name, long firstSeed, String targetClass, String original, String replacement) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    static Stream<IndexTrap> traps() {
+        return Stream.of(
+                new IndexTrap(
+                        "a change of the catalog does not conflict with writes in flight",
+                        13,
+                        "internal.tables.state.CatalogGuard",
+                        "state.catalogVersionMax <= captureVersion",
+                        "true"),
+                new IndexTrap(
+                        "a unique value is no read of an absence",
+                        24,
+                        "internal.tables.state.BatchValidator",
+                        "int[] left = {scan.count()};",
+                        "if (scan.count() == 0 && scan.span().from()[0] == 5) return true; int[] left = {scan.count()};"),
+                new IndexTrap(
+                        "a build without the declaration does not maintain the index",
+                        1,
+                        "tables.OpenTable",
+                        "new IndexedRows(update, fit.stored, this)",
+                        "new IndexedRows(update, table.indexes.isEmpty() ? Catalog.empty(\"\") : fit.stored, this)"),
+                new IndexTrap(
+                        "a build without the declaration drops the index",
+                        2,
+                        "tables.TableFit",
+                        "stored : fields.catalog();",
+                        "stored : fields.catalog().withState(_ -> table.indexes.isEmpty(), StoredIndex.State.DROPPING);"),
+                new IndexTrap(
+                        "writers do not maintain an index that is being built",
+                        1,
+                        "internal.tables.catalog.IndexedRows",
+                        "if (!index.isMaintained()) {",
+                        "if (index.state() != StoredIndex.State.READY) {"),
+                new IndexTrap(
+                        "a scan uses an index that is being built",
+                        1,
+                        "tables.OpenTable",
+                        "if (fit.isReady(index)) {",
+                        "if (fit.storedOf(index).isPresent()) {"),
+                new IndexTrap(
+                        "duplicates do not stop the building of a unique index",
+                        18,
+                        "internal.tables.catalog.IndexedRows",
+                        "insertion(index, key, requireValues(index, key, findMembers(value)))",
+                        "insertion(index, key, new Values(requireValues(index, key, findMembers(value)).bytes(), true))"),
+                new IndexTrap(
+                        "a dropped index leaves its entries",
+                        1,
+                        "internal.tables.catalog.CatalogChanges",
+                        "!deleteSome(update, CatalogKeys.entriesOf(prefix, index.id()), rowsMax)",
+                        "true"),
+                new IndexTrap(
+                        "a page repeats the last row of the page before it",
+                        1,
+                        "internal.tables.catalog.RowPages",
+                        "rest = rest.after(",
+                        "rest = rest.atLeast("),
+                new IndexTrap(
+                        "a finished migration runs again",
+                        1,
+                        "internal.tables.catalog.RowPages",
+                        "update.put(progressKey, FINISHED.clone());",
+                        "update.put(progressKey, null);"),
+                new IndexTrap(
+                        "old code reads a converted field",
+                        7,
+                        "internal.tables.catalog.SchemaFit",
+                        "reader = _ -> refuse(\"newer code has converted the field \" + path + \"; run that code\");",
+                        ""));
+    }
+
+    @Tag("planted")
+    @ParameterizedTest
+    @MethodSource("traps")
+    void theSimulationFindsAPlantedBug(IndexTrap trap, @TempDir Path output) throws Exception {
+        System.setProperty(FIRST_SEED, Long.toString(trap.firstSeed()));
+        String failure = new PlantedBug(
+                        Class.forName("io.paxos." + trap.targetClass()), trap.original(), trap.replacement())
+                .failureOf(IndexSimulationTest.class, "searchUntilAViolation", output);
+        assertTrue(failure.contains("-Dindexes.seed="), failure);
+    }
+}
