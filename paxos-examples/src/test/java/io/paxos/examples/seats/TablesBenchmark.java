@@ -196,7 +196,7 @@ final class TablesBenchmark {
         return loads.stream().mapToDouble(ClosedLoad::perSecond).sum();
     }
 
-    private static double worstAt(double percentile, List<ClosedLoad> loads) {
+    static double worstAt(double percentile, List<ClosedLoad> loads) {
         return loads.stream()
                 .mapToDouble(load -> load.millisAt(percentile))
                 .max()
