@@ -200,7 +200,7 @@ final class IndexRun {
         });
     }
 
-    /** Requires that the newest build gets its indexes and its migration, unless the quota or a command is too small. */
+    /** Requires that the newest build gets its indexes and its migration, unless a limit stops it. */
     void check() {
         SimulatedBuild<?> build = newest(100);
         for (long left = SETTLE_MICROS; !isSettled && !hasMetLimit; left -= 300_000) {

@@ -75,7 +75,8 @@ class IndexSimulationTest {
                         24,
                         "internal.tables.state.BatchValidator",
                         "int[] left = {scan.count()};",
-                        "if (scan.count() == 0 && scan.span().from()[0] == 5) return true; int[] left = {scan.count()};"),
+                        "if (scan.count() == 0 && scan.span().from()[0] == 5) return true;"
+                                + " int[] left = {scan.count()};"),
                 new IndexTrap(
                         "a build without the declaration does not maintain the index",
                         1,
@@ -87,7 +88,8 @@ class IndexSimulationTest {
                         2,
                         "tables.TableFit",
                         "stored : fields.catalog();",
-                        "stored : fields.catalog().withState(_ -> table.indexes.isEmpty(), StoredIndex.State.DROPPING);"),
+                        "stored : fields.catalog()"
+                                + ".withState(_ -> table.indexes.isEmpty(), StoredIndex.State.DROPPING);"),
                 new IndexTrap(
                         "writers do not maintain an index that is being built",
                         1,
@@ -105,7 +107,8 @@ class IndexSimulationTest {
                         18,
                         "internal.tables.catalog.IndexedRows",
                         "insertion(index, key, requireValues(index, key, findMembers(value)))",
-                        "insertion(index, key, new Values(requireValues(index, key, findMembers(value)).bytes(), true))"),
+                        "insertion(index, key,"
+                                + " new Values(requireValues(index, key, findMembers(value)).bytes(), true))"),
                 new IndexTrap(
                         "a dropped index leaves its entries",
                         1,
