@@ -112,7 +112,7 @@ class WholeCommandTest {
     }
 
     @Test
-    void aVoterThatIsCutOffAtTheCommandReadsTheSkipLater() throws InterruptedException {
+    void aVoterThatIsCutOffAtTheCommandIsAwaited() throws InterruptedException {
         var hasReachedCommand = new CountDownLatch(1);
         var isCutOff = new CompletableFuture<Void>();
         StateMachine slow = CommandCounter.MEMORY.create(command -> {
@@ -134,10 +134,11 @@ class WholeCommandTest {
             hasReachedCommand.await();
             cluster.isolate(late);
             isCutOff.complete(null);
-            assertTrue(rejectionOf(bad).contains(HALF_EMOJI));
-            assertEquals(2, add(sender, "b"));
+            CounterCalls.awaitReason(cluster, sender, "[n3] has not answered");
             cluster.heal();
 
+            assertTrue(rejectionOf(bad).contains(HALF_EMOJI));
+            assertEquals(2, add(sender, "b"));
             awaitCount(cluster, 2);
         }
     }

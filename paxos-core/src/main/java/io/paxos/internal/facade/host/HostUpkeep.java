@@ -9,6 +9,7 @@ import io.paxos.internal.host.runtime.AgentThread;
 import io.paxos.internal.host.runtime.HostLogWriter;
 import io.paxos.internal.host.runtime.SharedThreads;
 import io.paxos.internal.journal.Journal;
+import io.paxos.internal.node.runtime.NodeRuntime;
 import io.paxos.internal.storage.IoFailures;
 import java.io.Closeable;
 import java.io.IOException;
@@ -72,8 +73,9 @@ final class HostUpkeep<M extends StateMachine> implements AgentThread.Host {
             host.leaderTasks.stopAndAwait(
                     host::groups); // before the transfers, so that two leaders' tasks do not overlap
             host.leaderships.transferFirst();
+            long leaveDeadline = NodeRuntime.newLeaveDeadline();
             host.thread.runAll(leadersFirst(host.core.takeReplicas())
-                    .<Runnable>map(replica -> replica::close)
+                    .<Runnable>map(replica -> () -> replica.runtime().close(leaveDeadline))
                     .toList());
         } finally {
             host.core.dormant().close();

@@ -89,7 +89,7 @@ final class MessageRouter {
                 }
             }
             duties.autoJoin().onFrame(frame);
-            absences.onFrame(frame.sender().node());
+            absences.onFrame(frame.sender());
             route(frame.sender(), frame.message());
         } else if (filter.revealsSecondFounding(frame, outbox.founding())) {
             core.stop(FrameFilter.secondFoundingReason(frame.sender().node()));
@@ -142,7 +142,7 @@ final class MessageRouter {
     }
 
     private void onForward(MemberId from, Message.Forward forward) {
-        if (!absences.isEarlyEntry(forward)) {
+        if (!absences.rejects(forward)) {
             absences.beforeCommands();
             core.stepAndDrain(new Event.MessageArrived(from, time.takeTime(forward)));
         }

@@ -1,20 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.runtime;
 
+import io.paxos.internal.node.runtime.report.StatusPublisher;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** The last entry of a node that closes. It lets the other members skip a failed command without this one. */
-record ClosingAbsence(NodeComponents components, CoreInbox inbox, NodeShutdown shutdown) {
+record ClosingAbsence(NodeComponents components, CoreInbox inbox, StatusPublisher publisher, NodeShutdown shutdown) {
 
-    /** Waits at most one election timeout. */
-    void run() {
+    /** Gives up at the deadline, or after an election timeout in which the state machine has not advanced. */
+    void run(long deadlineNanos) {
         var hasLeft = new CountDownLatch(1);
         shutdown.runAtEnd(hasLeft::countDown);
         inbox.put(driver -> driver.attendance().leave(hasLeft::countDown));
+        long roundNanos = TimeUnit.MILLISECONDS.toNanos(
+                components.settings().options().timing().electionTimeoutMaxMillis());
         try {
-            long timeoutMillis = components.settings().options().timing().electionTimeoutMaxMillis();
-            var _ = hasLeft.await(timeoutMillis, TimeUnit.MILLISECONDS);
+            long before = -1;
+            for (long applied = publisher.status().applied();
+                    applied > before;
+                    applied = publisher.status().applied()) {
+                long leftNanos = deadlineNanos - System.nanoTime();
+                if (leftNanos <= 0 || hasLeft.await(Math.min(roundNanos, leftNanos), TimeUnit.NANOSECONDS)) {
+                    return;
+                }
+                before = applied;
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

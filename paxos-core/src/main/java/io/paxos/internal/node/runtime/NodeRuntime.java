@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -63,6 +64,8 @@ import org.slf4j.Logger;
  * the protocol logic, which one thread at a time runs under the {@link CoreLock}.
  */
 public final class NodeRuntime {
+
+    private static final long LEAVE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
     private static final Logger LOG = Loggers.of(NodeRuntime.class);
 
     private final NodeAssembly parts;
@@ -473,6 +476,16 @@ public final class NodeRuntime {
      * requests the stop, because it would wait for itself.
      */
     public void close() {
+        close(newLeaveDeadline());
+    }
+
+    /** Returns how long nodes that close from now on may work on the commands that a skip could need them for. */
+    public static long newLeaveDeadline() {
+        return System.nanoTime() + LEAVE_NANOS_MAX;
+    }
+
+    /** Like {@link #close()}. The replicas of a host share one {@linkplain #newLeaveDeadline deadline}. */
+    public void close(long leaveDeadlineNanos) {
         if (isInsideNode()) {
             parts.stop.close();
             return;
@@ -486,7 +499,7 @@ public final class NodeRuntime {
             new ClosingSnapshot(parts.inbox, parts.shutdown).run();
         }
         if (!parts.stop.isRequested() && !parts.instruments.isCoreStalled()) {
-            new ClosingAbsence(parts.components, parts.inbox, parts.shutdown).run();
+            new ClosingAbsence(parts.components, parts.inbox, parts.publisher, parts.shutdown).run(leaveDeadlineNanos);
         }
         parts.stop.close();
         parts.shutdown.awaitCompletion();

@@ -256,6 +256,50 @@ class AttendanceTest {
     }
 
     @Test
+    void aMemberWithAFullDiskTakesItselfOutOnce() {
+        absent.driver.onJournalSpace(false, "full");
+        cluster.run(1_000);
+        long slot = leader.apply.applied();
+        cluster.run(10_000);
+        assertEquals(slot, leader.apply.applied());
+
+        sendBadAndGood(leader, "good");
+    }
+
+    @Test
+    void aDirectoryThatIsLostInAnIdleLogDoesNotStayIn() {
+        stopForASecond();
+        sendBadAndGood(leader, "first");
+        cluster.down.remove(number);
+        cluster.runUntil("it has entered", () -> !isOut(absent));
+        TurnedNode empty = connect(cluster.join(number));
+        empty.machine = AttendanceTest::unlessBad;
+        cluster.runUntil("the new directory has entered", () -> !isOut(empty));
+
+        sendBadAndGood(leader, "good");
+
+        assertTrue(isOut(absent));
+    }
+
+    @Test
+    void aMemberThatIsOutAlreadyClosesWithoutCatchingUp() {
+        stopForASecond();
+        for (int i = 0; i < 40; i++) {
+            leader.submit("more", 5_000);
+            cluster.run(50);
+        }
+        absent.applyStuck = true;
+        cluster.down.remove(number);
+        cluster.run(1_000);
+        var hasLeft = new AtomicBoolean();
+
+        absent.driver.attendance().leave(() -> hasLeft.set(true));
+        cluster.tick();
+
+        assertTrue(hasLeft.get());
+    }
+
+    @Test
     void aLostDiskNeedsNoForce() {
         stopForASecond();
         sendBadAndGood(leader, "first");

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.failure;
 
+import io.paxos.internal.message.Claim;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.model.Command;
-import io.paxos.internal.model.MemberAddress;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.DriverOptions;
@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a leader take absent members out, ahead of the next commands. So an idle log gets no entry, and a sleeping group
@@ -46,6 +47,7 @@ public final class AbsentMembers {
     private static final class Contact {
         private long heardMillis = Long.MIN_VALUE / 2;
         private long outAtMillis = Long.MIN_VALUE;
+        private @Nullable MemberId directory;
     }
 
     private final MemberId self;
@@ -95,12 +97,13 @@ public final class AbsentMembers {
         this.view = view;
     }
 
-    public void onFrame(NodeId sender) {
-        Contact contact = contacts.get(sender);
-        if (contact == null && duties.members().others().contains(sender)) {
-            contact = contactOf(sender);
+    public void onFrame(MemberId sender) {
+        Contact contact = contacts.get(sender.node());
+        if (contact == null && duties.members().others().contains(sender.node())) {
+            contact = contactOf(sender.node());
         }
         if (contact != null) {
+            contact.directory = sender;
             contact.heardMillis = clock.coreMillis();
         }
     }
@@ -114,14 +117,21 @@ public final class AbsentMembers {
         checkAtMillis = Long.MIN_VALUE;
     }
 
-    /**
-     * Returns whether the message lets a member enter that still lags. After a pause, old messages can make it believe
-     * that it has caught up. It tries again later.
-     */
-    public boolean isEarlyEntry(Message.Forward forward) {
-        return forward.commands().size() == 1
-                && AttendanceNotice.in(forward.commands().getFirst()) instanceof AttendanceNotice.In entry
-                && entry.readSlot() < Math.max(floor.getAsLong(), feed.knownChosen() - lagSlotsMax);
+    /** Returns whether the message holds only a notice that must not enter the log now. Its sender repeats it. */
+    public boolean rejects(Message.Forward forward) {
+        AttendanceNotice notice = forward.commands().size() == 1
+                ? AttendanceNotice.in(forward.commands().getFirst())
+                : null;
+        return switch (notice) {
+            // After a pause, old messages can make a member believe that it has caught up.
+            case AttendanceNotice.In entry ->
+                entry.readSlot() < Math.max(floor.getAsLong(), feed.knownChosen() - lagSlotsMax);
+            // A member that lags does not see its earlier notice.
+            case AttendanceNotice.Out out ->
+                leaderMonitor.isSelfLeading() && (attendance.ofAll().isOut(out.node()) || !core.proposesNewFormats());
+            case AttendanceNotice.Passed _ -> false;
+            case null -> false;
+        };
     }
 
     /** Call this before commands reach the core. It checks the members once per heartbeat interval. */
@@ -172,15 +182,13 @@ public final class AbsentMembers {
         }
         Attendance known = attendance.ofAll();
         List<MemberId> awaited = known.isMarked(node) ? known.directoriesOf(node) : asVoter;
-        return !ports.isReachable(node) || hasLostOneOf(awaited, node) || isSilent(node, contact, !asVoter.isEmpty());
-    }
-
-    private boolean hasLostOneOf(List<MemberId> directories, NodeId node) {
-        return ports.peers()
-                .connectionTo(node)
-                .map(MemberAddress::member)
-                .filter(running -> !directories.stream().allMatch(running::equals))
-                .isPresent();
+        MemberId running = contact.directory;
+        boolean hasLostDirectory = running != null && !awaited.stream().allMatch(running::equals);
+        boolean hasFullDisk = view.get().claims().getOrDefault(node, Claim.NONE).state() == Claim.State.SUSPENDED;
+        return !ports.isReachable(node)
+                || hasLostDirectory
+                || hasFullDisk
+                || isSilent(node, contact, !asVoter.isEmpty());
     }
 
     private boolean isSilent(NodeId node, Contact contact, boolean isVoter) {

@@ -33,6 +33,7 @@ final class AttendanceReader implements ApplyFeed.Barrier {
     private Attendance attendance;
     private long lastSlot;
     private long allowedSlot;
+    private long lastSlotIn;
 
     /** @param store passes skips to the applying thread, ahead of the slots that are fed next */
     AttendanceReader(MemberId self, RestorePoint restored, Consumer<List<Skip>> store) {
@@ -66,6 +67,7 @@ final class AttendanceReader implements ApplyFeed.Barrier {
         if (decided != null) {
             decisions.add(decided);
         }
+        lastSlotIn = isOut ? lastSlotIn : lastSlot;
         boolean hasNoCall = noOps.size() == Batch.commandCountOf(chosen.value());
         if (!isOut || (hasNoCall && !wasBarred)) {
             allowedSlot = lastSlot;
@@ -106,6 +108,11 @@ final class AttendanceReader implements ApplyFeed.Barrier {
     /** Returns whether this directory is out in the {@link #lastSlot}. A witness makes no calls, and is never out. */
     boolean isOut() {
         return attendance.isOut(self) && !self.isWitness();
+    }
+
+    /** Returns the last slot whose skips need this directory, of those read. */
+    long lastSlotIn() {
+        return lastSlotIn;
     }
 
     /** Returns the attendance in the {@link #lastSlot}. */

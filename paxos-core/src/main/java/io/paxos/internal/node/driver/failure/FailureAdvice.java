@@ -49,7 +49,9 @@ public final class FailureAdvice {
                     + ". Only if that is impossible, or its directory is lost, run " + force + PAGE;
         }
         if (!obstacles.isEmpty()) {
-            return situation + "Start a corrected build, or run " + skip + "` once all members have failed" + PAGE;
+            return situation
+                    + "If that member makes no progress, repair or stop it. Otherwise start a corrected build, or run "
+                    + skip + "` once all members have failed" + PAGE;
         }
         return situation + "Start a build that can apply the command, or run " + force + PAGE;
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes this directory out while it closes or lags, so that no skip waits for it. Brings it in again once it has caught
- * up, whoever has taken it out. An earlier entry would let the next skip wait for its catch-up.
+ * up, also if the leader has taken it out. An earlier entry would let the next skip wait for it.
  *
  * <p>Used only by the driver's thread.
  */
@@ -113,7 +113,7 @@ public final class OwnAttendance {
         } else {
             inAtMillis = Long.MIN_VALUE;
             boolean lags = duties.service().isFarBehind() && !failures.hasWork() && !leaderMonitor.isSelfElected();
-            if (lags && !self.isWitness()) {
+            if (lags && !self.isWitness() && !replica.isAsleep()) {
                 submitOut(REPEAT_TIMEOUTS * options.timing().electionTimeoutMaxMillis());
             }
         }
@@ -133,7 +133,7 @@ public final class OwnAttendance {
         if (listener == null) {
             return;
         }
-        if (!isNeededBySkips() || (reader.isOut() && (feed.isExhausted() || failures.isActive()))) {
+        if (!isNeededBySkips() || (reader.isOut() && (feed.applied() >= reader.lastSlotIn() || failures.isActive()))) {
             closeListener = null;
             listener.run();
         } else if (!reader.isOut()) {

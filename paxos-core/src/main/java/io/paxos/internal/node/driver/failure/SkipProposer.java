@@ -95,7 +95,7 @@ final class SkipProposer {
                                             : ""));
             return false;
         }
-        if (isAllowed && !risks.isEmpty()) {
+        if (isAllowed && open.isForced()) {
             givenUp = incident.uncertainMembers(members);
             forcedSlot = 0;
         }

@@ -17,7 +17,7 @@ public record SkipRequest(
     public enum Scope {
         /** Skip this command, if that cannot remove an acknowledged one. */
         ONE,
-        /** Skip this command despite its risks. The next skips of commands in the log wait for the same members no more. */
+        /** Skip this command despite its risks. Give the same members up for the other commands in the log. */
         FORCED,
         /** Like {@code ONE}, also for the next commands that throw an exception of the same class. */
         SERIES

@@ -121,7 +121,7 @@ public final class ServiceJudge {
 
     /** Returns whether this node would need long to reach a new command. */
     public boolean isFarBehind() {
-        return needsSnapshot() || lag.isLate();
+        return needsSnapshot() || lag.isLate() || !disk.mayVote();
     }
 
     private ServiceState stateWithLeader() {

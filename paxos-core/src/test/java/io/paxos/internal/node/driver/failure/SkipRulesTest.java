@@ -208,6 +208,25 @@ class SkipRulesTest {
     }
 
     @Test
+    void eachDirectoryOfALearnerThatHasEnteredCounts() {
+        var replacement = new MemberId(L.node(), new Incarnation(45));
+        choose(notice(FAILED, A, 1), in(L, 1), in(replacement, 1), notice(FAILED, L, 1));
+
+        assertEquals(List.of("[n4] has " + SILENT), risksAfter(out(B), out(L)));
+    }
+
+    @Test
+    void aLaterFailureKeepsTheEntriesAfterItsSlot() {
+        choose(in(L, 2));
+        choose(in(B, 2));
+        Attendance bothOut = Attendance.ALL_IN.in(List.of(out(B), out(L)), Batch.NEW_FORMATS_LEVEL);
+
+        Attendance since = log.continueAt(41).addEntriesTo(bothOut);
+
+        assertEquals(List.of(new Attendance.Entrant(B, 2)), since.entries());
+    }
+
+    @Test
     void aFailureInAReplayIsNewOnlyIfNoEarlierProcessHasEntered() {
         choose(notice(FAILED, A, 1), in(B, 3), notice(FAILED_IN_REPLAY, B, 3));
         assertEquals(List.of(), risksAfter(out(B), out(L)));
@@ -224,7 +243,10 @@ class SkipRulesTest {
         assertTrue(manual.isDue(incident, MEMBERS, SETTLE_MILLIS));
         manual.onProposed(43);
         manual.onSkipped(failure);
+        return isLaterCallSkipped(slot, isNew, failed);
+    }
 
+    private boolean isLaterCallSkipped(long slot, boolean isNew, MemberId... failed) {
         var later = new Skip(new Position(slot, 1), 0, "");
         for (MemberId member : failed) {
             choose(new FailureNotice(FAILED, member, 1, later).toCommand());
@@ -241,6 +263,27 @@ class SkipRulesTest {
     @Test
     void aForceCoversNoLaterCommand() {
         assertFalse(isSkippedAfterForce(44, true, A, L));
+    }
+
+    @Test
+    void aLaterSkipDoesNotExtendAForce() {
+        assertTrue(isSkippedAfterForce(42, true, A, L));
+        manual.onProposed(50);
+        manual.onSkipped(failure);
+
+        assertFalse(isLaterCallSkipped(46, true, A, L));
+    }
+
+    @Test
+    void aLaterForceWithoutARiskGivesUpNoMember() {
+        assertTrue(isSkippedAfterForce(42, true, A, L));
+        choose(notice(FAILED, B, 1));
+        request(true);
+        assertTrue(manual.isDue(incident, MEMBERS, SETTLE_MILLIS));
+        manual.onProposed(50);
+        manual.onSkipped(failure);
+
+        assertFalse(isLaterCallSkipped(46, true, A, L));
     }
 
     @Test
