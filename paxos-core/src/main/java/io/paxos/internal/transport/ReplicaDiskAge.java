@@ -62,4 +62,10 @@ public final class ReplicaDiskAge {
         copied = age;
         ledger.onAnnounced(self, age);
     }
+
+    /** Copies the last age of a host that closes, and records that copy, because no later store would. */
+    public void finish() throws IOException {
+        store();
+        ledger.store();
+    }
 }

@@ -56,6 +56,20 @@ class ReplicaDiskAgeTest {
     }
 
     @Test
+    void aCopyFromJustBeforeTheLastVoteIsRefusedAfterAShutdown() throws IOException {
+        Host host = start();
+        host.vote();
+        MemoryStorage old = copyOf(groups);
+        host.ledger.onSending(new Message.Prepare(new Ballot(2, SELF), 1, 1));
+        host.ledger.store();
+
+        host.disk.finish();
+
+        groups = old;
+        assertThrows(IOException.class, this::start);
+    }
+
+    @Test
     void anOldCopyIsRefusedAndTheOriginalIsNot() throws IOException {
         Host host = start();
         host.vote();

@@ -85,8 +85,10 @@ final class DirectoryUpkeep {
     /** Stores the last changes, and deletes a permit that was used a moment ago. The file thread must have ended. */
     void finish(boolean belongsToCluster) throws IOException {
         permit.poll(belongsToCluster);
-        storeAges();
-        ages.store(); // This records the last age of the replicas' disk.
+        ages.store();
+        if (replicaAge != null) {
+            replicaAge.finish();
+        }
         joins.storeChanges();
     }
 
