@@ -10,6 +10,7 @@ import io.paxos.tables.TableMachine;
 import io.paxos.tables.Tables;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,8 +48,8 @@ final class IndexesBenchmark {
     private static final Table<ByStatus, Boolean> BY_STATUS = Table.of("by-status", ByStatus.class, Boolean.class);
     private static final Table<Integer, Order> LARGE = Table.of("large", Integer.class, Order.class);
 
-    private static final int ROWS = 50_000;
-    private static final int LARGE_ROWS = 500_000;
+    private static final int ROWS = Integer.getInteger("rows", 50_000);
+    private static final int LARGE_ROWS = Integer.getInteger("large.rows", 500_000);
     private static final int IN_FLIGHT_PER_NODE = 21;
     private static final long ROUND_MILLIS = Long.getLong("round.millis", 1_500);
 
@@ -60,7 +61,8 @@ final class IndexesBenchmark {
     private final RoundTable results = new RoundTable();
 
     private IndexesBenchmark(Path home) {
-        TablesBenchmark.start(home, TableMachine::new, nodes).forEach(machine -> tables.add(machine.tables()));
+        TablesBenchmark.start(home, TableMachine::new, nodes)
+                .forEach(machine -> tables.add(machine.tables().withTimeout(Duration.ofMinutes(5))));
     }
 
     public static void main(String[] arguments) throws Exception {
