@@ -3,11 +3,13 @@ package io.paxos.internal.facade.host;
 
 import io.paxos.HostedGroup;
 import io.paxos.PaxosNode;
+import io.paxos.ReadLevel;
 import io.paxos.StateMachine;
 import io.paxos.internal.facade.RunningServer;
 import io.paxos.internal.facade.ServerProbes;
 import io.paxos.internal.facade.backup.HostRestores;
 import io.paxos.internal.facade.node.LocalNode;
+import io.paxos.internal.facade.node.RunningNode;
 import io.paxos.internal.facade.routed.LockResolution;
 import io.paxos.internal.facade.routed.TransactionListing;
 import io.paxos.internal.facade.routed.TransactionSurvey;
@@ -112,10 +114,12 @@ public final class RunningHost<M extends StateMachine> implements RunningServer 
     private CompletableFuture<Long> snapshotOf(int number) {
         runtime.core.dormant().hold(number);
         CompletableFuture<Long> slot = afterStart(number, Optional.empty())
-                .thenCompose(replica -> replica.orElseThrow(
+                .thenApply(replica -> replica.orElseThrow(
                                 () -> new IllegalStateException("group " + number + " does not run"))
-                        .node()
-                        .snapshot());
+                        .node())
+                // A replica that has just woken still replays its log. The snapshot reports any other obstacle itself.
+                .thenCompose(node -> node.read(ReadLevel.LOCAL, () -> number).handle((_, _) -> node))
+                .thenCompose(RunningNode::snapshot);
         var _ = slot.whenComplete((taken, failed) -> runtime.core.dormant().release(number));
         return slot;
     }
