@@ -204,6 +204,11 @@ final class FaultyBuilds implements Upgrades {
     }
 
     @Override
+    public boolean hasFaultyBuilds() {
+        return true;
+    }
+
+    @Override
     public void onEntry(SimulatedNode node, int release, Entry entry) {
         SimulatedProcess process = node.process();
         if (process == null || KeyedCommand.in(entry.command()) != null) {

@@ -38,6 +38,11 @@ record FaultyUpgrades(Upgrades releases, Upgrades builds) implements Upgrades {
     }
 
     @Override
+    public boolean hasFaultyBuilds() {
+        return true;
+    }
+
+    @Override
     public void onEntry(SimulatedNode node, int release, Entry entry) {
         releases.onEntry(node, release, entry);
         builds.onEntry(node, release, entry);

@@ -77,6 +77,11 @@ final class MinorityDown implements Upgrades {
     }
 
     @Override
+    public boolean hasFaultyBuilds() {
+        return true;
+    }
+
+    @Override
     public void onEntry(SimulatedNode node, int release, Entry entry) {
         if (entry.position().slot() >= firstBadSlot && entry.command().length == BAD_BYTES) {
             long operation = OperationPayload.operationOf(entry.command());

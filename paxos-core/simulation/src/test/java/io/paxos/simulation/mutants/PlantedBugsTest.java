@@ -13,11 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -184,17 +182,17 @@ class PlantedBugsTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     @EnabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "runs only with -Dmutants.search=true")
-    void record() throws IOException {
+    void record() throws Exception {
         List<Mutant> selected = simulated(Ledger.selected());
         SeedSearch search = new SeedSearch(
                 selected,
                 Integer.getInteger("mutants.budget", BUDGET),
                 Integer.getInteger("mutants.candidates", CANDIDATES));
-        Map<String, Kill> recorded = new ConcurrentHashMap<>(Kill.readAll());
+        Map<String, Kill> recorded = new TreeMap<>(Kill.readAll());
         recorded.keySet()
                 .retainAll(simulated(Ledger.all()).stream().map(Mutant::id).toList());
-        Queue<String> problems = new ConcurrentLinkedQueue<>();
-        selected.parallelStream().forEach(mutant -> {
+        List<String> problems = new ArrayList<>();
+        for (Mutant mutant : selected) {
             try {
                 Kill kill = search.find(mutant, recorded.get(mutant.id()));
                 recorded.put(mutant.id(), kill);
@@ -206,7 +204,7 @@ class PlantedBugsTest {
             }
             // Saving after each bug lets an interrupted search resume.
             Kill.writeAll(recorded);
-        });
+        }
         Kill.writeAll(recorded);
         LedgerPage.write(LedgerPage.table(recorded));
         fail("the seeds were recorded. Review the difference, and run again without -D" + SEARCH + "\n"

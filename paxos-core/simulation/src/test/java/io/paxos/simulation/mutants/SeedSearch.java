@@ -23,6 +23,7 @@ final class SeedSearch {
     /** The search for a cheaper seed may cost this many replays of the known seed. */
     private static final int REPLAYS_MAX = 6;
 
+    private final WarmLibrary warm = new WarmLibrary();
     private final int budget;
     private final Map<RunKind, List<Run>> candidates = new EnumMap<>(RunKind.class);
 
@@ -41,7 +42,7 @@ final class SeedSearch {
     }
 
     /**
-     * Prepares the search for these bugs. Several threads may then search at once.
+     * Prepares the search for these bugs.
      *
      * @param budget the highest seed to try
      * @param candidateCount the highest seed that may replace a more expensive one
@@ -52,8 +53,16 @@ final class SeedSearch {
     }
 
     /** Tries the recorded seed, and then all seeds from 1. Throws an {@link AssertionError} if none shows the bug. */
-    Kill find(Mutant mutant, @Nullable Kill recorded) {
-        LongFunction<String[]> changed = MutantLibrary.with(mutant).seeds(mutant.runs());
+    Kill find(Mutant mutant, @Nullable Kill recorded) throws Exception {
+        Map<String, byte[]> classes = MutantLibrary.compile(mutant);
+        Optional<Kill> found = warm.with(classes).flatMap(library -> findIn(library, mutant, recorded));
+        // A swap cannot show a change in a static initializer.
+        return found.or(() -> findIn(new MutantLibrary(new MutantLibrary.Loader(classes)), mutant, recorded))
+                .orElseThrow(() -> new AssertionError(mutant.id() + " was not found in " + budget + " seeds"));
+    }
+
+    private Optional<Kill> findIn(MutantLibrary library, Mutant mutant, @Nullable Kill recorded) {
+        LongFunction<String[]> changed = library.seeds(mutant.runs());
         Optional<Run> found = recorded == null ? Optional.empty() : attempt(mutant, changed, recorded.seed());
         long first = 1;
         while (found.isEmpty() && first <= budget) {
@@ -66,9 +75,7 @@ final class SeedSearch {
                     .findFirst();
             first = last + 1;
         }
-        Run known = found.orElseThrow(() -> new AssertionError(mutant.id() + " was not found in " + budget + " seeds"));
-        Run cheapest = cheapen(mutant, changed, known);
-        return new Kill(cheapest.seed(), cheapest.property());
+        return found.map(known -> cheapen(mutant, changed, known)).map(run -> new Kill(run.seed(), run.property()));
     }
 
     /** Returns a run that shows the bug. Its cost includes the run without the bug, because the gate replays both. */

@@ -59,8 +59,8 @@ public final class AppliedState {
         shared.observe(tables.commitMicros);
     }
 
-    /** Keeps and reports no epochs, on a witness. Call it before any slot. */
-    void omitEpochs() {
+    /** Keeps and reports no epochs, on a witness or on all replicas of a simulated log. Call it before any slot. */
+    public void omitEpochs() {
         keepsEpochs = false;
         publishedEpochs = EpochList.UNKNOWN;
     }

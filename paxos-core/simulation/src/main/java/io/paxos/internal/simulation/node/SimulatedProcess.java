@@ -175,6 +175,10 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
                 new SimulatedPorts(this, parts, recovered.boot()),
                 NodeSeeds.draw(node.random()));
         this.driver = core.driver();
+        // Those entries change the course of a run. Recorded seeds in which no command throws must stay valid.
+        if (!cluster.epochChecks().keepsEpochs() && !cluster.upgrades().hasFaultyBuilds()) {
+            driver.attendance().keepAllIn();
+        }
         core.enter(parts.environment());
         if (parts.environment().isAlone() || parts.environment().hasPlacementSwitched() != null) {
             driver.comparison().setPauseMillis(comparisonPauseOf(cluster));
@@ -225,6 +229,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         DurableState recovered = journal.recovered();
         var applier = new LogApplier(
                 machine, rules, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS);
+        cluster.epochChecks().prepare(applier.state());
         return NodeWorkers.assemble(
                 journal,
                 node.disk(),

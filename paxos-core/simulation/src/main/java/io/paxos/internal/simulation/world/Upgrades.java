@@ -29,6 +29,11 @@ public interface Upgrades {
         return 0;
     }
 
+    /** Returns whether {@link #onEntry} can throw. */
+    default boolean hasFaultyBuilds() {
+        return false;
+    }
+
     /** Precedes the state machine, and throws if the build is faulty. */
     default void onEntry(SimulatedNode node, int release, Entry entry) {}
 

@@ -143,7 +143,8 @@ public final class AbsentMembers {
         }
         checkAtMillis = nowMillis + timing.heartbeatMillis();
         checkedLeadershipMillis = leaderMonitor.changedMillis();
-        List<Command> notices = core.proposesNewFormats() ? dueNotices(nowMillis) : List.of();
+        List<Command> notices =
+                core.proposesNewFormats() && !attendance.keepsAllIn() ? dueNotices(nowMillis) : List.of();
         if (!notices.isEmpty()) {
             core.stepAndDrain(new Event.CommandsSubmitted(notices));
         }

@@ -53,6 +53,7 @@ public final class OwnAttendance {
     private long readAtMillis = Long.MIN_VALUE;
     private long inAtMillis = Long.MIN_VALUE;
     private long outAtMillis = Long.MIN_VALUE;
+    private boolean keepsAllIn;
     private boolean isClosing;
     private @Nullable Runnable closeListener;
 
@@ -87,6 +88,15 @@ public final class OwnAttendance {
     /** Returns the attendance of all members, as far as this node has read the log. */
     public Attendance ofAll() {
         return reader.attendance();
+    }
+
+    /** Lets this node take no member out, in a simulated log without failed commands. Call it before any iteration. */
+    public void keepAllIn() {
+        keepsAllIn = true;
+    }
+
+    boolean keepsAllIn() {
+        return keepsAllIn;
     }
 
     public void onSnapshotInstalled(RestorePoint restored) {
@@ -160,7 +170,7 @@ public final class OwnAttendance {
     }
 
     private void submitOut(long repeatMillis) {
-        if (maySubmit(outAtMillis)) {
+        if (maySubmit(outAtMillis) && !keepsAllIn) {
             outAtMillis = clock.iterationMillis() + repeatMillis;
             submit(new AttendanceNotice.Out(self.node()));
         }
