@@ -267,6 +267,14 @@ groups:
           summary: "Due items of the queue {{ $labels.queue }} of {{ $labels.cluster }} wait for a worker"
           description: Start workers, or give them more threads. A thread dump shows handlers that hang.
 
+      - alert: PaxosQueueHandlerHangs
+        expr: max by (cluster, queue) (paxos_queue_held_seconds) > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A handler of the queue {{ $labels.queue }} of {{ $labels.cluster }} has run for an hour"
+          description: A thread dump shows where it waits. Give its calls a timeout, and restart its node.
+
       - alert: PaxosMemberUnreachable
         expr: paxos_member_reachable == 0
         for: 2m

@@ -185,12 +185,16 @@ tests:
       - {series: 'paxos_queue_delay_seconds{cluster="a",node="n1",queue="hooks"}', values: 301+0x10}
       - {series: 'paxos_queue_delay_seconds{cluster="a",node="n1",queue="mails"}', values: 900+0x10}
       - {series: 'paxos_queue_delay_seconds{cluster="a",node="n2",queue="mails"}', values: 300+0x10}
+      - {series: 'paxos_queue_held_seconds{cluster="a",node="n1",queue="hooks"}', values: 3601+0x10}
+      - {series: 'paxos_queue_held_seconds{cluster="a",node="n2",queue="hooks"}', values: 5+0x10}
+      - {series: 'paxos_queue_held_seconds{cluster="a",node="n1",queue="mails"}', values: 3600+0x10}
     promql_expr_test:
       - expr: count by (alertname, queue) (ALERTS{alertstate="firing"})
         eval_time: 8m
         exp_samples:
           - {labels: '{alertname="PaxosQueueItemsFailed",queue="mails"}', value: 1}
           - {labels: '{alertname="PaxosQueueDelayed",queue="hooks"}', value: 1}
+          - {labels: '{alertname="PaxosQueueHandlerHangs",queue="hooks"}', value: 1}
   - interval: 1m
     input_series:
       - {series: 'paxos_unknown_slots{cluster="a",node="n1",group="7"}', values: 3+0x20}

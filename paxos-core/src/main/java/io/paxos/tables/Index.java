@@ -8,12 +8,14 @@ import io.paxos.internal.json.JsonSlice;
 import io.paxos.internal.json.TypeOutline;
 import io.paxos.internal.tables.batch.CallFailures;
 import io.paxos.internal.tables.catalog.Catalog;
+import io.paxos.internal.tables.catalog.FieldDefaults;
 import io.paxos.internal.tables.catalog.IndexDefinition;
 import io.paxos.internal.tables.catalog.IndexKind;
 import io.paxos.internal.tables.catalog.IndexPart;
 import io.paxos.internal.tables.catalog.SchemaFit;
 import io.paxos.internal.tables.state.TableLimits;
 import java.io.ByteArrayOutputStream;
+import java.time.temporal.Temporal;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,9 @@ public final class Index<K, V> {
     private final List<TypeOutline> types;
     private final List<IndexKind> kinds;
     private final String description;
+
+    /** Found at the first use, because the record's class may still be initializing during the declaration. */
+    private volatile @Nullable List<FieldDefaults> defaults;
 
     Index(Table<K, V> table, boolean isUnique, List<String> fields) {
         AllowedRange.require("fields of an index", fields.size(), 1, IndexDefinition.PARTS_MAX);
@@ -70,6 +75,17 @@ public final class Index<K, V> {
         return field;
     }
 
+    private List<FieldDefaults> defaults() {
+        List<FieldDefaults> known = defaults;
+        if (known == null) {
+            known = IntStream.range(0, fields.size())
+                    .mapToObj(i -> FieldDefaults.of(table.json(), fields.get(i), kinds.get(i)))
+                    .toList();
+            defaults = known;
+        }
+        return known;
+    }
+
     IndexDefinition definitionIn(SchemaFit schema) {
         return new IndexDefinition(
                 isUnique,
@@ -77,7 +93,7 @@ public final class Index<K, V> {
                         .mapToObj(i -> new IndexPart(
                                 schema.stepsOf(fields.get(i)),
                                 kinds.get(i),
-                                types.get(i).isPrimitive()))
+                                defaults().get(i)))
                         .toList());
     }
 
@@ -90,8 +106,15 @@ public final class Index<K, V> {
         checkArgument(values.size() <= fields.size(), "a scan has more values than " + description + " has fields");
         var bytes = new ByteArrayOutputStream();
         for (int i = 0; i < values.size(); i++) {
+            List<String> constants = types.get(i).constants();
             try {
-                kinds.get(i).write(JsonSlice.of(table.json().writePart(values.get(i))), bytes);
+                JsonSlice value = JsonSlice.of(table.json().writePart(values.get(i)));
+                // A time and a misspelled constant are texts too, and would silently match wrong rows.
+                checkArgument(kinds.get(i) != IndexKind.TEXT || !(values.get(i) instanceof Temporal), "it is a time");
+                checkArgument(
+                        constants.isEmpty() || value.isNull() || constants.contains(value.content()),
+                        "it is none of the constants");
+                kinds.get(i).write(value, bytes);
             } catch (IllegalArgumentException other) {
                 throw new IllegalArgumentException(
                         "expected the type " + types.get(i).type() + " for " + fields.get(i) + " in " + description,

@@ -75,6 +75,19 @@ final class OpenTable<K, V> implements IndexedRows.Refusals {
         return table.requireValueSize(fit.toStored(value));
     }
 
+    /**
+     * Returns the row with the indexed values that this code reads in it. The stored ones can differ: in the format of
+     * library 0.6.0, before a conversion, or if a constructor changes them. Another row may lack unknown fields.
+     */
+    byte[] asWrittenToday(IndexDefinition index, StoredRow row) {
+        byte[] rewritten = toStored(table.encodeValue(decode(row, false)));
+        byte[] before =
+                index.findValues(row.value()).map(IndexDefinition.Values::bytes).orElse(null);
+        byte[] after =
+                index.findValues(rewritten).map(IndexDefinition.Values::bytes).orElse(null);
+        return Arrays.equals(before, after) ? row.value() : rewritten;
+    }
+
     IndexedRows writer(UpdateAttempt update) {
         return new IndexedRows(update, fit.stored, this);
     }
@@ -132,7 +145,12 @@ final class OpenTable<K, V> implements IndexedRows.Refusals {
         if (isEmpty()) {
             return null;
         }
-        throw new TableException(index + " is not built yet", TableJob.building(index));
+        if (fit.endsRollback && !(source instanceof UpdateAttempt)) {
+            throw new TableException(
+                    TableException.Reason.NOT_READY,
+                    index + " needs a conversion of all rows, which no read begins; call Tables.awaitIndex");
+        }
+        throw TableJob.notBuilt(index);
     }
 
     void requireCurrent(Index<K, V> index) {

@@ -91,7 +91,8 @@ public final class Rows {
      * Inserts or replaces a row, and returns the given value.
      *
      * @throws TableException if the present row has a field that this code would lose. To replace it anyway, delete it
-     *     first. Also if another row has its values in a unique index
+     *     first. Also if another row has its values in a unique index. While a declared one is being built, a put of
+     *     new values waits as {@linkplain #scan(Index) a scan} does
      * @throws IllegalArgumentException if the codec could not decode the value, or its JSON would change a field
      * @throws IllegalStateException in a read
      */
@@ -103,7 +104,13 @@ public final class Rows {
         if (table.isJson() && !replaceable.contains(encodedKey)) {
             var _ = find(open, encodedKey);
         }
-        open.writer(attempt).write(encodedKey, open.toStored(encodedValue));
+        byte[] stored = open.toStored(encodedValue);
+        for (Index<?, ?> index : table.indexes) {
+            if (index.isUnique() && !open.fit.isReady(index)) {
+                UnfinishedUnique.requireDecidable(open, index, attempt, new StoredRow(encodedKey, stored));
+            }
+        }
+        open.writer(attempt).write(encodedKey, stored);
         return value;
     }
 
@@ -180,7 +187,11 @@ public final class Rows {
         return item.queue.finish(requireUpdate(), item.stored);
     }
 
-    /** Makes a failed item due again, with all its attempts. Returns false if no failed item has this id. */
+    /**
+     * Makes a failed item due again, with all its attempts. In a repeating queue, the next run is planned after it.
+     *
+     * @return false if no failed item has this id, or if another run of a repeating queue has not ended
+     */
     public boolean retry(WorkQueue<?> queue, String id) {
         return queue.retry(requireUpdate(), id);
     }

@@ -22,7 +22,7 @@ final class TableDeclarations {
             onRefusal(refused);
             throw refused;
         }
-        if (open.exists) {
+        if (open.exists && !open.fit.endsRollback) {
             open.fit.jobs.forEach(onUnfinished);
         }
         return open;

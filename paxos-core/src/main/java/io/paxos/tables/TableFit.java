@@ -37,6 +37,9 @@ final class TableFit {
     /** The background work that this table needs. */
     final List<TableJob> jobs = new ArrayList<>();
 
+    /** Whether this build's first write converts an indexed field. Old code then cannot use the table. */
+    final boolean endsRollback;
+
     private final byte @Nullable [] bytes;
     private final Map<Index<?, ?>, IndexDefinition> definitions = new LinkedHashMap<>();
     private final Map<Index<?, ?>, StoredIndex> storedIndexes = new HashMap<>();
@@ -49,11 +52,12 @@ final class TableFit {
         this.stored = row.decode(table.name());
         this.declaration = stored.names().getFirst() + " with the key " + table.keys.name();
         this.declarationBytes = declaration.getBytes(UTF_8);
+        Catalog keyed = stored.isDropping() ? stored : stored.withKeyConstants(table.keys.constants());
         SchemaFit fields = table.isJson() && !stored.isDropping()
-                ? new SchemaFit(table.json().outline(), table.changes, stored)
+                ? new SchemaFit(table.json().outline(), table.changes, keyed)
                 : null;
         this.schema = fields;
-        this.planned = fields == null ? stored : fields.catalog();
+        this.planned = fields == null ? keyed : fields.catalog();
         if (fields != null) {
             table.indexes.forEach(index -> add(index, index.definitionIn(fields)));
         }
@@ -61,6 +65,9 @@ final class TableFit {
                 .filter(definition -> planned.indexOf(definition).isEmpty() && !planned.isSuperseded(definition))
                 .distinct()
                 .toList();
+        this.endsRollback = planned.row().countConversions() > stored.row().countConversions()
+                && (!planned.indexes().equals(stored.indexes())
+                        || missing.stream().anyMatch(IndexDefinition::hasConvertedField));
         this.isRecorded = missing.isEmpty() && planned.equals(stored);
         if (!stored.indexes().stream().allMatch(StoredIndex::isMaintained)) {
             jobs.add(TableJob.cleaning(table.name()));

@@ -21,27 +21,34 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Work that takes many updates. Any node can run any page of it, at any time.
  *
  * @param name describes the work, and identifies it on one node
+ * @param index the index that it builds, or null
  * @param page the function of one update
  */
-record TableJob(String name, BiFunction<Rows, PageStart, PageEnd> page) {
+record TableJob(String name, @Nullable Index<?, ?> index, BiFunction<Rows, PageStart, PageEnd> page) {
     static final String SWITCH_ADVICE = " must wait until all members run library 0.7.0 or later";
 
     /** Has no page. A caller that waits for it only waits until the log uses the formats of version 0.7. */
-    static final TableJob SWITCH = new TableJob("the switch of formats", (_, _) -> PageEnd.DONE);
+    static final TableJob SWITCH = new TableJob("the switch of formats", null, (_, _) -> PageEnd.DONE);
 
     static TableException beforeSwitch(String subject) {
         return new TableException(subject + SWITCH_ADVICE, SWITCH);
+    }
+
+    static TableException notBuilt(Index<?, ?> index) {
+        return new TableException(index + " is not built yet", building(index));
     }
 
     /** Deletes a table that is being dropped, or its dropped indexes. */
     static TableJob cleaning(String table) {
         return new TableJob(
                 "deleting the dropped data of " + table,
+                null,
                 (rows, start) -> CatalogChanges.clean(rows.requireUpdate(), table, start.rowsMax()));
     }
 
@@ -49,7 +56,7 @@ record TableJob(String name, BiFunction<Rows, PageStart, PageEnd> page) {
         checkArgument(!name.isBlank(), "the name of a migration is blank");
         byte[] encoded = CallFailures.requireSize(
                 "the name of a migration", OrderedText.encode(name), TableLimits.KEY_BYTES_MAX);
-        return new TableJob("the migration " + name, (rows, start) -> {
+        return new TableJob("the migration " + name, null, (rows, start) -> {
             OpenTable<K, V> open = rows.use(table);
             return RowPages.visit(
                     rows.requireUpdate(),
@@ -61,7 +68,7 @@ record TableJob(String name, BiFunction<Rows, PageStart, PageEnd> page) {
     }
 
     static <K, V> TableJob building(Index<K, V> index) {
-        return new TableJob("building " + index, (rows, start) -> build(rows, index, start));
+        return new TableJob("building " + index, index, (rows, start) -> build(rows, index, start));
     }
 
     /** Writers maintain the index from its first page on, so the pages need to cover only the older rows. */
@@ -79,8 +86,10 @@ record TableJob(String name, BiFunction<Rows, PageStart, PageEnd> page) {
         IndexedRows writer = open.writer(update);
         byte[] progressKey = CatalogKeys.buildOf(open.prefix, stored.id());
         PageEnd end = RowPages.visit(update, open.prefix, progressKey, start, row -> {
-            byte[] value = asWrittenToday(open, stored.definition(), row);
+            byte[] value = open.asWrittenToday(stored.definition(), row);
             if (!Arrays.equals(value, row.value())) {
+                requireKnownDefaults(index, stored.definition(), row, value);
+                var _ = open.decode(row, true);
                 writer.write(row.key(), value);
             }
             writer.cover(stored, row.key(), value);
@@ -92,23 +101,15 @@ record TableJob(String name, BiFunction<Rows, PageStart, PageEnd> page) {
         return end;
     }
 
-    /**
-     * Returns the row with the indexed values that this code reads in it. The stored ones can differ: in the format of
-     * library 0.6.0, under an alias, before a conversion, or if a constructor has a default.
-     */
-    private static <V> byte[] asWrittenToday(OpenTable<?, V> open, IndexDefinition index, StoredRow row) {
-        if (open.table.json().hasOneSpelling(row.value()) && index.isCompleteIn(row.value())) {
-            return row.value();
+    /** Old code could insert further rows without the field, and the index would have them in a wrong place. */
+    private static void requireKnownDefaults(Index<?, ?> index, IndexDefinition stored, StoredRow row, byte[] today) {
+        for (int i = 0; i < index.fields.size(); i++) {
+            if (stored.missesDefault(i, row.value(), today)) {
+                throw new TableException(
+                        TableException.Reason.INCOMPATIBLE,
+                        index.table.describe(row.key()) + " has no value under " + index.fields.get(i)
+                                + ", but this code reads one. When no old code runs, call Tables.migrate to store it");
+            }
         }
-        byte[] rewritten = open.toStored(open.table.encodeValue(open.decode(row, false)));
-        byte[] before =
-                index.findValues(row.value()).map(IndexDefinition.Values::bytes).orElse(null);
-        byte[] after =
-                index.findValues(rewritten).map(IndexDefinition.Values::bytes).orElse(null);
-        if (Arrays.equals(before, after)) {
-            return row.value();
-        }
-        var _ = open.decode(row, true);
-        return rewritten;
     }
 }

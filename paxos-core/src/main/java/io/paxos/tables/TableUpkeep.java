@@ -7,7 +7,9 @@ import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.catalog.Catalog;
 import io.paxos.internal.tables.catalog.CatalogChanges;
 import io.paxos.internal.tables.catalog.CatalogRow;
+import io.paxos.internal.tables.catalog.PageEnd;
 import io.paxos.internal.tables.catalog.StoredIndex;
+import io.paxos.internal.tables.runtime.BackgroundJobs;
 import io.paxos.internal.tables.runtime.PagedRuns;
 import io.paxos.internal.tables.runtime.WaitLimit;
 import io.paxos.internal.tables.state.KeySpan;
@@ -42,7 +44,22 @@ final class TableUpkeep {
     }
 
     private void run(TableJob job) {
-        PagedRuns.run(start -> tables.update(rows -> job.page().apply(rows, start)));
+        PagedRuns.run(start -> {
+            Index<?, ?> index = job.index();
+            if (index == null || !tables.runtime().isNearlyFull()) {
+                return tables.update(rows -> job.page().apply(rows, start));
+            }
+            // The rest of the quota belongs to the application's writes.
+            if (tables.<Boolean>read(rows -> needsBuilding(rows, index))) {
+                throw new BackgroundJobs.PausedForSpace();
+            }
+            return PageEnd.DONE;
+        });
+    }
+
+    private static boolean needsBuilding(Rows rows, Index<?, ?> index) {
+        OpenTable<?, ?> open = rows.use(index.table);
+        return open.exists && !open.fit.isReady(index) && !open.fit.isSuperseded(index);
     }
 
     /** Makes a call. If it meets an unfinished job, this waits for that job within the timeout, and calls it again. */
@@ -60,7 +77,7 @@ final class TableUpkeep {
                 awaitSwitch(
                         job.equals(TableJob.SWITCH) ? "a write with a unique index or a conversion" : job.name(),
                         limit);
-                if (limit.nanosLeft() <= 0 || !await(job, limit.nanosLeft())) {
+                if (limit.nanosLeft() <= 0 || !awaitForCall(job, limit.nanosLeft())) {
                     throw new TableException(
                             TableException.Reason.NOT_READY, job.name() + " has not ended in time", refused);
                 }
@@ -77,6 +94,18 @@ final class TableUpkeep {
         }
     }
 
+    /** A caller would take the duplicate of two older rows for a refusal of its own values. */
+    private boolean awaitForCall(TableJob job, long timeoutNanos) {
+        try {
+            return await(job, timeoutNanos);
+        } catch (TableException failed) {
+            if (failed.reason() != TableException.Reason.DUPLICATE) {
+                throw failed;
+            }
+            throw new TableException(TableException.Reason.NOT_READY, String.valueOf(failed.getMessage()), failed);
+        }
+    }
+
     /** Returns false after the timeout. */
     private boolean await(TableJob job, long timeoutNanos) {
         try {
@@ -90,6 +119,9 @@ final class TableUpkeep {
         } catch (ExecutionException failed) {
             // The job's own failure may report an unknown outcome, which is not that of this caller.
             Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+            if (cause instanceof BackgroundJobs.PausedForSpace) {
+                throw new TableException(TableException.Reason.FULL, job.name() + " " + cause.getMessage());
+            }
             TableException.Reason reason = switch (cause) {
                 case TableException known -> known.reason();
                 case PaxosException other when other.isTransient() -> TableException.Reason.NOT_READY;
@@ -127,9 +159,9 @@ final class TableUpkeep {
         return change(update -> CatalogChanges.rename(update, name, newName));
     }
 
-    boolean drop(String name) {
+    boolean drop(String label, String name) {
         requireSwitch("dropping " + name);
-        boolean exists = change(update -> CatalogChanges.beginDrop(update, name));
+        boolean exists = change(update -> CatalogChanges.beginDrop(update, label, name));
         run(TableJob.cleaning(name));
         return exists;
     }

@@ -276,12 +276,17 @@ public final class Tables {
      * Deletes a table with its rows, indexes and migrations, and waits for the end without a time limit. No function
      * sees a part of the rows. Afterwards, its names are free for a table with any key and any fields.
      *
-     * @return whether the table has existed
+     * <p>A drop happens once for each label. So any node may make this call at each start, also after another table
+     * has taken the name.
+     *
+     * @param label identifies the drop among those of this name, such as {@code 2027-01}
+     * @return false if the table does not exist, or an earlier call had this label
      * @throws IllegalArgumentException if this is only a former name of a table
      */
-    public boolean drop(String table) {
+    public boolean drop(String label, String table) {
+        checkArgument(!label.isBlank(), "the label of a drop is blank");
         Table.requireName(table);
-        return upkeep.drop(table);
+        return upkeep.drop(label, table);
     }
 
     /**

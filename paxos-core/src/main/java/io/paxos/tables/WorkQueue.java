@@ -5,6 +5,7 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.json.TableJson;
 import io.paxos.internal.tables.batch.CallFailures;
 import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.queue.ItemPlace;
@@ -172,8 +173,9 @@ public final class WorkQueue<T> {
     }
 
     T decode(byte[] value) {
+        TableJson<T> json = JsonCodecs.formatOf(values);
         try {
-            return values.decode(value.clone());
+            return json == null ? values.decode(value.clone()) : json.decodeUnlessRenamed(value);
         } catch (IllegalArgumentException refused) {
             throw new TableException(
                     TableException.Reason.INCOMPATIBLE,

@@ -23,6 +23,7 @@ import java.time.LocalDate;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -215,6 +216,8 @@ class IndexesTest {
         BooleanSupplier isReported = () -> cluster.node(2).health().toString().contains(byEmail + " has failed");
 
         assertRefused(DUPLICATE, "the row 140 of " + name + " and the row 3 of", () -> on(2).awaitIndex(byEmail));
+        assertRefused(
+                NOT_READY, "the row 140 of", () -> on(2).update(rows -> rows.put(byEmail.table, 200, order(200))));
         cluster.await("the health names the index", isReported);
         on(1).update(rows -> rows.put(old, 140, order(140)));
 
@@ -369,5 +372,39 @@ class IndexesTest {
         }
 
         assertEquals(List.of(2, 1, 0), seen.get());
+    }
+
+    record Typed(String email) {}
+
+    record Lowered(String email) {
+        Lowered {
+            email = email.toLowerCase(Locale.ROOT);
+        }
+    }
+
+    @Test
+    void anIndexHasTheValuesThatAConstructorNormalizes() {
+        Table<Integer, Typed> old = table(Typed.class);
+        on(1).update(rows -> rows.put(old, 1, new Typed("Ann@x")));
+        Index<Integer, Lowered> byEmail = table(Lowered.class).unique("email");
+        assertEquals(
+                List.of(1),
+                on(1).read(rows -> rows.scan(byEmail).prefix("ann@x").keys()));
+    }
+
+    @Test
+    void aBoundOfAnEnumMustBeOneOfItsConstants() {
+        Index<Integer, Order> byStatus = table(Order.class).index("status", "created");
+        Index<Integer, Order> byEmail = table(Order.class).index("email");
+        fill(on(1), byStatus.table, 2, IndexesTest::order);
+
+        for (Function<Rows, Scan<Integer, Order>> wrong : List.<Function<Rows, Scan<Integer, Order>>>of(
+                rows -> rows.scan(byStatus).before(Instant.EPOCH),
+                rows -> rows.scan(byStatus).prefix("new"),
+                rows -> rows.scan(byEmail).after(Instant.EPOCH))) {
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () -> on(1).read(rows -> wrong.apply(rows).keys()));
+        }
     }
 }

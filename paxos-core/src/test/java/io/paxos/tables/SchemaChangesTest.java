@@ -291,6 +291,8 @@ class SchemaChangesTest {
         fill(on(1), old, 3, key -> job(-key));
         Index<Integer, Timed> byTime = timed().index("due");
 
+        on(2).awaitIndex(byTime);
+
         assertEquals(
                 List.of(2, 1),
                 on(2).read(rows -> rows.scan(byTime).before(Instant.EPOCH).keys()));
@@ -359,7 +361,7 @@ class SchemaChangesTest {
         }
         put(renamed, 2, job(2));
         assertEquals(job(2), get(old, 2));
-        assertThrows(IllegalArgumentException.class, () -> on(1).drop(name));
+        assertThrows(IllegalArgumentException.class, () -> on(1).drop("first", name));
         put(Table.of(name + " other", Integer.class, Job.class), 0, job(0));
         assertThrows(IllegalArgumentException.class, () -> on(1).rename(name + " other", renamed.name()));
     }
@@ -372,9 +374,9 @@ class SchemaChangesTest {
         on(1).migrate("rewrite", jobs);
         on(1).rename(name, name + " new");
 
-        assertTrue(on(2).drop(name + " new"));
+        assertTrue(on(2).drop("first", name + " new"));
 
-        assertFalse(on(3).drop(name + " new"));
+        assertFalse(on(3).drop("first", name + " new"));
         for (byte[] prefix :
                 List.of(jobs.prefix, CatalogKeys.entriesOf(jobs.prefix), CatalogKeys.progressOf(jobs.prefix))) {
             assertEquals(0, countKeys(on(1), prefix));
@@ -388,7 +390,7 @@ class SchemaChangesTest {
         Table<Integer, Job> jobs = table(Job.class);
         fill(on(1), jobs, 150, SchemaChangesTest::job);
 
-        on(1).update(rows -> CatalogChanges.beginDrop(rows.requireUpdate(), name));
+        on(1).update(rows -> CatalogChanges.beginDrop(rows.requireUpdate(), "first", name));
 
         assertEquals(List.of(), on(2).read(rows -> rows.scan(jobs).keys()));
     }
@@ -404,7 +406,7 @@ class SchemaChangesTest {
 
             tables.update(rows -> rows.put(table(Owned.class), 0, new Owned("x".repeat(1_637), 0, null)));
 
-            assertTrue(tables.drop(name));
+            assertTrue(tables.drop("first", name));
         }
     }
 

@@ -307,4 +307,15 @@ class WorkQueueTest {
                     () -> tables.read(rows -> rows.failed(queue, 100)).size() == count);
         }
     }
+
+    @Test
+    void theMetricsShowAHandlerThatHangs() {
+        var end = new CompletableFuture<Boolean>();
+        on(1).update(rows -> rows.enqueue(numbers, 1L));
+
+        try (var workers = on(2).work(numbers, 1, item -> end.join())) {
+            cluster.await("the metric", () -> metric("paxos.queue.held", "") > 0);
+            end.complete(true);
+        }
+    }
 }

@@ -112,7 +112,7 @@ final class IndexRun {
             List<String> fields = random.nextBoolean() ? List.of("email") : List.of("shelf", "cents");
             call(tables, rows -> TableUpkeep.beginDropIndex(rows, plain.table(), fields));
         } else if (kind == 4 && drops) {
-            call(tables, IndexRun::beginDrop);
+            call(tables, rows -> beginDrop(rows, "drop " + seed));
         } else if (kind < 8 && percent >= 30) {
             start(tables, newest(percent).migration());
         } else if (kind < 25 && !build.equals(renamed)) {
@@ -136,11 +136,11 @@ final class IndexRun {
                 CatalogRow.read(rows.source(), RowKeys.prefixOf(NEW_NAME)).prefix(), IndexInvariants.PREFIX);
     }
 
-    private static void beginDrop(Rows rows) {
+    private static void beginDrop(Rows rows, String label) {
         String name = CatalogRow.read(rows.source(), IndexInvariants.PREFIX)
                 .decode(NAME)
                 .name();
-        var _ = CatalogChanges.beginDrop(rows.requireUpdate(), name);
+        var _ = CatalogChanges.beginDrop(rows.requireUpdate(), label, name);
     }
 
     private void call(SimulatedTables tables, Consumer<Rows> function) {

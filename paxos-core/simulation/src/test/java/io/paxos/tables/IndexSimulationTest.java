@@ -87,8 +87,8 @@ class IndexSimulationTest {
                         "a build without the declaration drops the index",
                         2,
                         "tables.TableFit",
-                        "stored : fields.catalog();",
-                        "stored : fields.catalog()"
+                        "keyed : fields.catalog();",
+                        "keyed : fields.catalog()"
                                 + ".withState(_ -> table.indexes.isEmpty(), StoredIndex.State.DROPPING);"),
                 new IndexTrap(
                         "writers do not maintain an index that is being built",

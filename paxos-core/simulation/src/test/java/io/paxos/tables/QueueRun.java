@@ -250,7 +250,7 @@ final class QueueRun {
 
     private void drain() {
         boolean isDrained = run.runUntil(DRAIN_MICROS, () -> {
-            QueueCounts counts = QueueCounts.of(replica().capture(), QUEUE.keys(), 0);
+            QueueCounts counts = QueueCounts.of(replica().capture(), QUEUE.keys(), 0, (_, _) -> {});
             return openCalls == 0
                     && counts.due() + counts.later() + counts.running() == 0
                     && run.cluster.hasConverged();

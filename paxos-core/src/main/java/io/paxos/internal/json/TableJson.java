@@ -7,6 +7,7 @@ import io.paxos.internal.base.LossyValueException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -89,11 +90,6 @@ public final class TableJson<T> {
         return value == null ? "null".getBytes(UTF_8) : binding.write(value);
     }
 
-    /** Returns whether the text spells its values as format 2 does. */
-    public boolean hasOneSpelling(byte[] json) {
-        return codec.isPlain() || isMarked(json);
-    }
-
     /** Reads each known field exactly, and skips the others. */
     public T decode(byte[] json) {
         if (isMarked(json)) {
@@ -130,6 +126,16 @@ public final class TableJson<T> {
             lost.addAll(decoded.lostPaths(dropped));
         }
         return decoded.value();
+    }
+
+    /** Like {@link #decode}, but refuses an object that has an unknown field while it lacks a declared one. */
+    public T decodeUnlessRenamed(byte[] json) {
+        Set<String> lost = new TreeSet<>();
+        T value = decodeWhole(json, Set.of(), lost);
+        if (!lost.isEmpty()) {
+            RenamedFields.requireNone(outline(), JsonSlice.of(json), lost);
+        }
+        return value;
     }
 
     private static boolean isMarked(byte[] json) {

@@ -20,13 +20,15 @@ import java.util.stream.Stream;
  * @param names all names that lead to the table. The first one gives the prefix of its rows
  * @param name the present name
  * @param isDropping whether its rows are being deleted
+ * @param keyConstants the constants of the enums in the key, from all builds. Each follows its component's path
  * @param row the fields of the rows
- * @param retired the names and paths that a build has declared as dropped
+ * @param retired see {@link RetiredNames}
  */
 public record Catalog(
         List<String> names,
         String name,
         boolean isDropping,
+        List<String> keyConstants,
         FieldForm row,
         List<String> retired,
         List<StoredIndex> indexes) {
@@ -41,7 +43,7 @@ public record Catalog(
 
     /** Returns a catalog that knows nothing. Under another name, it leads to the table with this first name. */
     public static Catalog empty(String name) {
-        return new Catalog(List.of(name), name, false, FieldForm.UNKNOWN, List.of(), List.of());
+        return new Catalog(List.of(name), name, false, List.of(), FieldForm.UNKNOWN, List.of(), List.of());
     }
 
     /** Returns the prefix of the rows. */
@@ -50,16 +52,37 @@ public record Catalog(
     }
 
     public Catalog renamedTo(String newName) {
-        return new Catalog(union(names, List.of(newName)), newName, isDropping, row, retired, indexes);
+        return new Catalog(union(names, List.of(newName)), newName, isDropping, keyConstants, row, retired, indexes);
     }
 
     public Catalog dropping() {
-        return new Catalog(names, name, true, row, retired, indexes);
+        return new Catalog(names, name, true, keyConstants, row, retired, indexes);
+    }
+
+    /**
+     * Adds the constants of a build's key.
+     *
+     * @throws IllegalArgumentException if an enum lacks a stored constant and has a new one, as after a rename
+     */
+    public Catalog withKeyConstants(List<String> ofCode) {
+        for (String added : ofCode) {
+            String path = added.substring(0, added.lastIndexOf('.') + 1);
+            List<String> missing = keyConstants.contains(added)
+                    ? List.of()
+                    : keyConstants.stream()
+                            .filter(known -> known.startsWith(path) && !ofCode.contains(known))
+                            .toList();
+            checkArgument(
+                    missing.isEmpty(),
+                    "the key lacks the stored constants " + missing + ", and has the new constant " + added
+                            + ". A constant of a key cannot be renamed; keep the stored ones in the enum");
+        }
+        return new Catalog(names, name, isDropping, union(keyConstants, ofCode), row, retired, indexes);
     }
 
     /** An index on a field ends with that field's conversion, because new code cannot compute its old values. */
     Catalog withFields(FieldForm newRow, List<String> newRetired) {
-        var changed = new Catalog(names, name, isDropping, newRow, newRetired, indexes);
+        var changed = new Catalog(names, name, isDropping, keyConstants, newRow, newRetired, indexes);
         return changed.withState(index -> changed.isSuperseded(index.definition()), StoredIndex.State.DROPPING);
     }
 
@@ -87,7 +110,7 @@ public record Catalog(
     }
 
     private Catalog withIndexes(List<StoredIndex> newIndexes) {
-        return new Catalog(names, name, isDropping, row, retired, newIndexes);
+        return new Catalog(names, name, isDropping, keyConstants, row, retired, newIndexes);
     }
 
     /** Returns the index that writers maintain for this definition. */

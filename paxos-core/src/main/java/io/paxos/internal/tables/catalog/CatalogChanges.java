@@ -28,7 +28,8 @@ public final class CatalogChanges {
         if (!catalog.names().contains(newName)) {
             checkArgument(
                     !exists(update, CatalogRow.read(update, RowKeys.prefixOf(newName))),
-                    "cannot rename " + name + ", because the table " + newName + " exists; drop that one first");
+                    "cannot rename " + name + ", because the table " + newName
+                            + " exists; choose another name, or drop that table, which deletes its rows");
             CatalogRow.write(update, newName, Catalog.empty(catalog.names().getFirst()));
         } else if (!catalog.name().equals(name) || name.equals(newName)) {
             return false;
@@ -38,23 +39,27 @@ public final class CatalogChanges {
     }
 
     /**
-     * Closes a table for all functions, and returns whether it exists. {@link #clean} then deletes it.
+     * Closes a table for all functions, and returns whether this call has done so. {@link #clean} then deletes it.
+     * A label is used up even if the table does not exist, because the name may later belong to a live table.
      *
      * @throws IllegalArgumentException if this is only a former name
      */
-    public static boolean beginDrop(UpdateAttempt update, String name) {
+    public static boolean beginDrop(UpdateAttempt update, String label, String name) {
+        byte[] mark = CatalogKeys.dropOf(name, label);
+        if (update.get(mark) != null) {
+            return false;
+        }
+        update.put(mark, new byte[1]);
         CatalogRow row = CatalogRow.read(update, RowKeys.prefixOf(name));
         Catalog catalog = row.decode(name);
-        if (!exists(update, row)) {
+        if (!exists(update, row) || catalog.isDropping()) {
             return false;
         }
         checkArgument(
                 catalog.name().equals(name),
                 name + " is a former name of the table " + catalog.name()
                         + ", and dropping it would delete those rows");
-        if (!catalog.isDropping()) {
-            CatalogRow.write(update, catalog.dropping());
-        }
+        CatalogRow.write(update, catalog.dropping());
         return true;
     }
 

@@ -38,6 +38,7 @@ public final class CatalogCodec {
             writeAll(out, catalog.names(), out::writeUTF);
             out.writeUTF(catalog.name());
             out.writeBoolean(catalog.isDropping());
+            writeAll(out, catalog.keyConstants(), out::writeUTF);
             writeForm(out, catalog.row());
             writeAll(out, catalog.retired(), out::writeUTF);
             writeAll(out, catalog.indexes(), index -> writeIndex(out, index));
@@ -66,7 +67,8 @@ public final class CatalogCodec {
                 out.writeShort(step.form());
             });
             out.writeUTF(part.kind().name());
-            out.writeBoolean(part.isPrimitive());
+            out.writeUTF(part.defaults().ifMissing());
+            out.writeUTF(part.defaults().ifNull());
         });
     }
 
@@ -87,6 +89,7 @@ public final class CatalogCodec {
                     readAll(in, in::readUTF),
                     in.readUTF(),
                     in.readBoolean(),
+                    readAll(in, in::readUTF),
                     readForm(in, 0),
                     readAll(in, in::readUTF),
                     readAll(in, () -> readIndex(in)));
@@ -118,7 +121,7 @@ public final class CatalogCodec {
         return new IndexPart(
                 readAll(in, () -> new FieldStep(in.readUTF(), in.readUnsignedShort())),
                 IndexKind.valueOf(in.readUTF()),
-                in.readBoolean());
+                new FieldDefaults(in.readUTF(), in.readUTF()));
     }
 
     private static <T> List<T> readAll(DataInputStream in, ItemReader<T> reader) throws IOException {

@@ -27,6 +27,15 @@ public record FieldForm(List<String> types, List<String> constants, List<StoredF
                         || field.forms().getFirst().hasChanges());
     }
 
+    /** Returns the number of conversions of all fields inside this form. */
+    public int countConversions() {
+        return fields.stream()
+                        .flatMap(field -> field.forms().stream())
+                        .mapToInt(form -> 1 + form.countConversions())
+                        .sum()
+                - fields.size();
+    }
+
     /** Returns the field that has or has had this name. */
     Optional<StoredField> fieldNamed(String name) {
         return fields.stream().filter(field -> field.names().contains(name)).findFirst();

@@ -4,6 +4,7 @@ package io.paxos.internal.tables.catalog;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.json.JsonSlice;
 import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +20,7 @@ public record IndexDefinition(boolean isUnique, List<IndexPart> parts) {
     /**
      * The encoded values of one row.
      *
-     * @param hasNull whether one of them is null. Such values are never duplicates
+     * @param hasNull whether the row has null or nothing in one field. Such values are never duplicates
      */
     @SuppressWarnings("ArrayRecordComponent") // Callers compare the bytes.
     public record Values(byte[] bytes, boolean hasNull) {}
@@ -29,11 +30,14 @@ public record IndexDefinition(boolean isUnique, List<IndexPart> parts) {
         var bytes = new ByteArrayOutputStream();
         boolean hasNull = false;
         for (IndexPart part : parts) {
-            JsonSlice value = part.valueIn(row);
-            hasNull |= value == null || value.isNull();
-            part.kind().write(value, bytes);
+            hasNull |= !part.isSetIn(row);
+            part.kind().write(part.valueIn(row), bytes);
         }
         return new Values(bytes.toByteArray(), hasNull);
+    }
+
+    public boolean hasConvertedField() {
+        return parts.stream().flatMap(part -> part.path().stream()).anyMatch(step -> step.form() > 0);
     }
 
     /** Returns the values of a stored row, unless the index cannot hold them. */
@@ -45,13 +49,11 @@ public record IndexDefinition(boolean isUnique, List<IndexPart> parts) {
         }
     }
 
-    /** Returns whether a stored row has each field, so that no default or conversion of the code can replace one. */
-    public boolean isCompleteIn(byte[] row) {
-        return findValues(row).filter(values -> !values.hasNull()).isPresent()
-                && parts.stream()
-                        .filter(IndexPart::isPrimitive)
-                        .allMatch(part -> new IndexPart(part.path(), part.kind(), false)
-                                        .valueIn(JsonSlice.of(row).members())
-                                != null);
+    /** Returns whether a build has given one field of a stored row a default that the index does not know. */
+    public boolean missesDefault(int part, byte[] row, byte[] rewritten) {
+        var alone = new IndexDefinition(false, List.of(parts.get(part)));
+        Values before = alone.findValues(row).orElse(null);
+        Values after = alone.findValues(rewritten).orElse(null);
+        return before != null && before.hasNull && after != null && !Arrays.equals(before.bytes, after.bytes);
     }
 }

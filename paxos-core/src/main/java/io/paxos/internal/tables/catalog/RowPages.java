@@ -9,6 +9,7 @@ import io.paxos.internal.tables.state.StoredRow;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Visits all rows of a table, in one page for each update. The progress commits with the page's writes. So each row is
@@ -32,11 +33,7 @@ public final class RowPages {
         if (start.expected() != null && !Arrays.equals(progress, start.expected())) {
             return new PageEnd(PageEnd.Kind.YIELDED, progress);
         }
-        KeySpan rest = KeySpan.startingWith(prefix);
-        if (progress.length > 0) {
-            rest = rest.after(Arrays.copyOfRange(progress, 1, progress.length));
-        }
-        RowSource.Cursor rows = update.scan(rest, false);
+        RowSource.Cursor rows = rowsAfter(update, prefix, progress);
         int bytes = 0;
         for (int count = 0; count < start.rowsMax() && bytes < BYTES_MAX; count++) {
             StoredRow row = rows.next();
@@ -50,5 +47,14 @@ public final class RowPages {
         }
         update.put(progressKey, progress);
         return new PageEnd(PageEnd.Kind.ADVANCED, progress);
+    }
+
+    /** Returns the rows that a job has not visited yet. The progress is null or empty before its first page. */
+    public static RowSource.Cursor rowsAfter(RowSource source, byte[] prefix, byte @Nullable [] progress) {
+        KeySpan rest = KeySpan.startingWith(prefix);
+        if (progress != null && progress.length > 0) {
+            rest = rest.after(Arrays.copyOfRange(progress, 1, progress.length));
+        }
+        return source.scan(rest, false);
     }
 }

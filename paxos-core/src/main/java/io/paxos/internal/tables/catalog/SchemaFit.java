@@ -30,7 +30,7 @@ public final class SchemaFit {
     private record Level(String path, List<FieldStep> steps, Map<String, Rule> reads, Map<String, Rule> writes) {}
 
     private final DeclaredChanges changes;
-    private final List<String> retired;
+    private final RetiredNames retired;
     private final Map<String, List<FieldStep>> stepsByPath = new HashMap<>();
     private final Catalog catalog;
     private final RowTranslation translation;
@@ -38,9 +38,12 @@ public final class SchemaFit {
     /** @throws IllegalArgumentException if the record does not fit. The message names the field */
     public SchemaFit(TypeOutline record, DeclaredChanges changes, Catalog stored) {
         this.changes = changes;
-        this.retired = Catalog.union(stored.retired(), changes.dropped());
+        this.retired = new RetiredNames(stored.retired(), changes.dropped());
         for (String path : changes.paths()) {
-            checkArgument(record.find(path).isPresent(), "this code renames or converts " + path + ", but lacks it");
+            checkArgument(
+                    record.find(path).isPresent(),
+                    "this code renames or converts " + path
+                            + ", but lacks it; renamed takes the former name first, and converting the present one");
         }
         if (!stored.row().accepts(record.type())) {
             throw new IllegalArgumentException(
@@ -48,7 +51,7 @@ public final class SchemaFit {
                             + record.type() + ". Keep the type, or use a table with a new name");
         }
         Fitted row = fit("", List.of(), record, stored.row());
-        this.catalog = stored.withFields(row.form, retired);
+        this.catalog = stored.withFields(row.form, retired.all());
         this.translation = row.translation;
     }
 
@@ -67,7 +70,7 @@ public final class SchemaFit {
 
     private Fitted fit(String path, List<FieldStep> steps, TypeOutline code, FieldForm stored) {
         requireVisibleFields(path, code, stored);
-        requireNoRenamedConstant(path, code, stored);
+        requireNoRenamedConstant(path, steps, code, stored);
         var level = new Level(path, steps, new HashMap<>(), new HashMap<>());
         List<StoredField> fields = new ArrayList<>(stored.fields());
         List<StoredField> unused = new ArrayList<>(stored.fields());
@@ -77,7 +80,7 @@ public final class SchemaFit {
             StoredField known = findField(path, names, stored);
             if (known == null) {
                 fields.add(fitField(level, field, names, List.of()));
-                added.addAll(isRetired(path, names) ? List.of() : List.of(path + field.name()));
+                added.addAll(retired.wasUnmatched(path, names) ? List.of() : List.of(path + field.name()));
             } else {
                 checkArgument(unused.remove(known), reuseOf(path, known.names()));
                 fields.set(
@@ -85,7 +88,7 @@ public final class SchemaFit {
                         fitField(level, field, Catalog.union(known.names(), names), known.forms()));
             }
         }
-        requireNoSilentRename(path, unused, added);
+        requireNoSilentRename(path, steps, unused, added);
         unused.forEach(field -> nameForLosses(level, field));
         var form = new FieldForm(
                 Catalog.union(stored.types(), List.of(code.type())),
@@ -129,28 +132,31 @@ public final class SchemaFit {
         return matches.isEmpty() ? null : matches.getFirst();
     }
 
-    private boolean isRetired(String path, List<String> names) {
-        return names.stream()
-                .anyMatch(name -> retired.stream().anyMatch(end -> ("." + path + name).endsWith("." + end)));
-    }
-
     /** Without this check, a rename in an IDE would read null in all rows. */
-    private void requireNoSilentRename(String path, List<StoredField> unused, List<String> added) {
+    private void requireNoSilentRename(
+            String path, List<FieldStep> steps, List<StoredField> unused, List<String> added) {
         List<String> missing = unused.stream()
-                .filter(field -> !isRetired(path, field.names()))
+                .filter(field -> !retired.retire(path, steps, field.names()))
                 .map(field -> path + field.names().getLast())
                 .toList();
         if (!missing.isEmpty() && !added.isEmpty()) {
+            List<String> former = added.stream()
+                    .flatMap(field -> changes.formerNames().getOrDefault(field, List.of()).stream())
+                    .toList();
             throw new IllegalArgumentException(
                     "this code lacks the stored fields " + missing + ", and has the new fields " + added
-                            + ". For a rename, declare Table.renamed. Otherwise declare Table.dropping");
+                            + (former.isEmpty() ? "" : ", whose declared former names " + former + " are not stored")
+                            + ". For a rename, declare Table.renamed. Otherwise declare Table.dropping"
+                            + " with the whole path");
         }
     }
 
     /** An index would find no row for the new name. */
-    private void requireNoRenamedConstant(String path, TypeOutline code, FieldForm stored) {
-        List<String> missing = surplusOf(path, stored.constants(), code.constants());
-        List<String> added = surplusOf(path, code.constants(), stored.constants());
+    private void requireNoRenamedConstant(String path, List<FieldStep> steps, TypeOutline code, FieldForm stored) {
+        List<String> missing = surplusOf(
+                path, stored.constants(), code.constants(), name -> retired.retire(path, steps, List.of(name)));
+        List<String> added = surplusOf(
+                path, code.constants(), stored.constants(), name -> retired.wasUnmatched(path, List.of(name)));
         if (!missing.isEmpty() && !added.isEmpty()) {
             throw new IllegalArgumentException("this code lacks the stored constants " + missing + ", and has the new"
                     + " constants " + added + ". For a rename, keep the stored name with @JsonProperty. Otherwise"
@@ -158,9 +164,10 @@ public final class SchemaFit {
         }
     }
 
-    private List<String> surplusOf(String path, List<String> constants, List<String> others) {
+    private static List<String> surplusOf(
+            String path, List<String> constants, List<String> others, Predicate<String> isRetired) {
         return constants.stream()
-                .filter(name -> !others.contains(name) && !isRetired(path, List.of(name)))
+                .filter(name -> !others.contains(name) && !isRetired.test(name))
                 .map(name -> path + name)
                 .toList();
     }
@@ -222,7 +229,11 @@ public final class SchemaFit {
                 reader = value -> value.isNull() ? null : refuse(advice);
             } else if (form < own) {
                 List<Conversion> remaining = conversions.subList(form - first, conversions.size());
-                Fitted former = fit(path + "@.", List.of(), remaining.getFirst().from(), forms.get(form));
+                List<FieldStep> formerSteps = Stream.concat(
+                                level.steps.stream(), Stream.of(new FieldStep(names.getFirst(), form)))
+                        .toList();
+                Fitted former =
+                        fit(path + "@.", formerSteps, remaining.getFirst().from(), forms.get(form));
                 forms.set(form, former.form);
                 reader = value -> convert(path, former.translation.toCode(value), remaining);
             }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyShape {
     private static final int DEPTH_MAX = 8;
+    private static final int LISTED_CONSTANTS_MAX = 1_024;
 
     private final Class<?> type;
     private final String name;
@@ -127,6 +128,21 @@ public final class KeyShape {
     /** Returns the description that the table stores. Equal descriptions mean equal encodings. */
     public String name() {
         return name;
+    }
+
+    /** Returns the constants of the enums in a key, each after its component's path. It omits a very large enum. */
+    public List<String> constants() {
+        if (type.isEnum() && type.getEnumConstants().length <= LISTED_CONSTANTS_MAX) {
+            return Arrays.stream(type.getEnumConstants())
+                    .map(constant -> ((Enum<?>) constant).name())
+                    .toList();
+        }
+        List<String> all = new ArrayList<>();
+        for (int i = 0; i < parts.size(); i++) {
+            String component = type.getRecordComponents()[i].getName();
+            parts.get(i).constants().forEach(constant -> all.add(component + "." + constant));
+        }
+        return List.copyOf(all);
     }
 
     /**

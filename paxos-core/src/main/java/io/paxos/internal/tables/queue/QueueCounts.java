@@ -7,6 +7,7 @@ import io.paxos.internal.tables.state.StateCapture;
 import io.paxos.internal.tables.state.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * The items of one queue in each state.
@@ -28,8 +29,13 @@ public record QueueCounts(long due, long later, long running, long failed, long 
         return names;
     }
 
-    /** Visits all items, but decodes only the due ones. */
-    public static QueueCounts of(StateCapture state, QueueKeys keys, long dayMicros) {
+    /**
+     * Visits all items, but decodes only the due ones.
+     *
+     * @param onHeld receives each running item, with the token of its claim
+     */
+    public static QueueCounts of(
+            StateCapture state, QueueKeys keys, long dayMicros, BiConsumer<ItemPlace, Long> onHeld) {
         KeySpan timed = keys.leasesIn(Section.TIMED);
         byte[] firstLater = keys.leaseKeyOf(new ItemPlace(Section.TIMED, dayMicros + 1, ""));
         long due = 0;
@@ -39,7 +45,9 @@ public record QueueCounts(long due, long later, long running, long failed, long 
             long[] held = {0};
             long[] oldest = {dayMicros};
             long count = state.visit(span, row -> {
-                if (ItemLease.decode(row.value()).isHeld()) {
+                ItemLease lease = ItemLease.decode(row.value());
+                if (lease.isHeld()) {
+                    onHeld.accept(keys.placeIn(row.key()), lease.token());
                     held[0]++;
                 } else if (oldest[0] == dayMicros) {
                     oldest[0] = Math.min(dayMicros, keys.placeIn(row.key()).micros());

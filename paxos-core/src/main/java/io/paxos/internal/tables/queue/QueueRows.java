@@ -81,11 +81,21 @@ public final class QueueRows {
         return true;
     }
 
-    /** Gives an item that was set aside all its attempts again. Returns false if there is no such item. */
+    /**
+     * Gives an item that was set aside all its attempts again. Returns false if there is no such item. In a repeating
+     * queue, it replaces the planned run, and returns false if another run has begun. So two runs never overlap.
+     */
     public boolean retry(UpdateAttempt update, String id, long dayMicros) {
         StoredItem present = find(update, id);
         if (present == null || present.place().section() != Section.FAILED) {
             return false;
+        }
+        if (repeats()) {
+            List<LeasedItem> others = pending(update, 2);
+            if (!others.stream().allMatch(this::isUnusedRun)) {
+                return false;
+            }
+            others.forEach(planned -> remove(update, planned.item()));
         }
         remove(update, present);
         put(update, present.movedTo(Section.READY, dayMicros, present.failure()), 0);
@@ -126,15 +136,20 @@ public final class QueueRows {
     void plan(UpdateAttempt update, long dayMicros) {
         StoredItem next = runAfter(dayMicros);
         for (LeasedItem first : pending(update, 1)) {
-            ItemPlace place = first.item().place();
-            boolean isUnusedRun =
-                    first.lease().attempts() == 0 && first.item().serial().equals(serialOfRun(place.micros()));
-            if (!isUnusedRun || place.micros() <= next.place().micros()) {
+            if (!isUnusedRun(first)
+                    || first.item().place().micros() <= next.place().micros()) {
                 return;
             }
             remove(update, first.item());
         }
         enqueue(update, next);
+    }
+
+    private boolean isUnusedRun(LeasedItem run) {
+        ItemPlace place = run.item().place();
+        return run.lease().attempts() == 0
+                && place.section() == Section.TIMED
+                && run.item().serial().equals(serialOfRun(place.micros()));
     }
 
     /** All nodes give one run the same id and serial. Its value is its time, as JSON. */

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.runtime;
 
+import io.paxos.PaxosException;
 import io.paxos.PaxosNode;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.node.callback.CallbackDispatcher;
+import io.paxos.internal.tables.state.TableReplica;
+import io.paxos.internal.tables.state.TableUsage;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,13 +15,27 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The threads that build indexes and delete dropped ones. A job that fails is tried again until it succeeds, and the
  * health reports it meanwhile. Thread-safe.
  */
 public final class BackgroundJobs {
-    private static final long RETRY_SECONDS = 10;
+    private static final long RETRY_MILLIS = 10_000;
+
+    /** Ends the attempt of a job that would use the last part of the quota. */
+    public static final class PausedForSpace extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        public PausedForSpace() {
+            super("is paused while the tables use " + BudgetReporter.WARNING_PERCENT
+                    + " % of their quota; delete rows, or raise the heap or bytesMax");
+        }
+    }
+
+    /** All that can end a lasting failure. An attempt writes a slot, so an idle service repeats none. */
+    private record JobInputs(long changeVersion, long bytes, long quotaBytes) {}
 
     private static final class Job {
         final Semaphore retry = new Semaphore(0);
@@ -26,17 +43,26 @@ public final class BackgroundJobs {
         /** The end of the attempt that runs, or of the next one. */
         CompletableFuture<Boolean> attempt = new CompletableFuture<>();
 
-        boolean hasFailed;
+        @Nullable
+        Throwable failure;
     }
 
     private final PaxosNode node;
+    private final TableReplica replica;
+    private final long retryMillis;
 
     // Guarded by this object's monitor.
     private final Map<String, Job> jobs = new TreeMap<>();
     private boolean isStopped;
 
-    BackgroundJobs(PaxosNode node) {
+    BackgroundJobs(PaxosNode node, TableReplica replica) {
+        this(node, replica, RETRY_MILLIS);
+    }
+
+    BackgroundJobs(PaxosNode node, TableReplica replica, long retryMillis) {
         this.node = node;
+        this.replica = replica;
+        this.retryMillis = retryMillis;
     }
 
     /** Starts a job, unless one with this name runs, or a member may still run library 0.6.0. Never blocks. */
@@ -73,11 +99,12 @@ public final class BackgroundJobs {
 
     private void run(String name, Job job, Runnable work) {
         while (true) {
+            JobInputs tried = inputs();
             try {
                 work.run();
                 break;
             } catch (Throwable thrown) {
-                if (!onFailure(job, thrown) || !awaitRetry(job)) {
+                if (!onFailure(job, thrown) || !awaitRetry(job, thrown, tried)) {
                     break;
                 }
             }
@@ -90,16 +117,28 @@ public final class BackgroundJobs {
 
     /** Returns whether the job continues. */
     private synchronized boolean onFailure(Job job, Throwable thrown) {
-        job.hasFailed = true;
+        job.failure = thrown;
         job.retry.drainPermits();
         job.attempt.completeExceptionally(thrown);
         job.attempt = new CompletableFuture<>();
         return !isStopped;
     }
 
-    private static boolean awaitRetry(Job job) {
+    private JobInputs inputs() {
+        TableUsage usage = replica.usage();
+        return new JobInputs(
+                replica.changeVersion(), usage.bytes(), usage.budgets().quotaBytes());
+    }
+
+    private boolean awaitRetry(Job job, Throwable thrown, JobInputs tried) {
+        boolean isTransient = thrown instanceof PaxosException known && known.isTransient();
         try {
-            var _ = job.retry.tryAcquire(RETRY_SECONDS, TimeUnit.SECONDS);
+            boolean isDue = false;
+            while (!isDue) {
+                isDue = job.retry.tryAcquire(retryMillis, TimeUnit.MILLISECONDS)
+                        || isTransient
+                        || !tried.equals(inputs());
+            }
             return true;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -115,8 +154,10 @@ public final class BackgroundJobs {
     /** The health is open to all, so it lacks the failure's text, which names rows. */
     synchronized List<String> problems() {
         return jobs.entrySet().stream()
-                .filter(job -> job.getValue().hasFailed)
-                .map(job -> job.getKey() + " has failed, and is tried again; Tables.check throws the cause")
+                .filter(job -> job.getValue().failure != null)
+                .map(job -> job.getValue().failure instanceof PausedForSpace paused
+                        ? job.getKey() + " " + paused.getMessage()
+                        : job.getKey() + " has failed, and is tried again; Tables.check throws the cause")
                 .toList();
     }
 }

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 /** Keeps this node's budget in the log as the {@link BudgetRules} demand, and reports a quota that is nearly used. */
 final class BudgetReporter {
     private static final Logger LOG = Loggers.of(BudgetReporter.class);
-    private static final int WARNING_PERCENT = 90;
+    static final int WARNING_PERCENT = 90;
 
     /** A member counts as down after this silence, or after two maximum election timeouts if that is longer. */
     private static final long SILENT_MILLIS_MIN = 5_000;
@@ -119,12 +119,16 @@ final class BudgetReporter {
             return List.of("the tables use " + usage.bytes() + " bytes, but this node offers only "
                     + limiting.budgetBytes() + "; raise its heap or bytesMax, or delete rows");
         }
-        if (usage.bytes() >= quotaBytes / 100 * WARNING_PERCENT) {
+        if (isNearlyFull(usage)) {
             return List.of(describeUse(usage, false));
         }
         return usage.requestBytes() >= quotaBytes / 200 * WARNING_PERCENT
                 ? List.of(describeUse(usage, true))
                 : List.of();
+    }
+
+    static boolean isNearlyFull(TableUsage usage) {
+        return usage.bytes() >= usage.budgets().quotaBytes() / 100 * WARNING_PERCENT;
     }
 
     static String describeUse(TableUsage usage, boolean ofRequests) {

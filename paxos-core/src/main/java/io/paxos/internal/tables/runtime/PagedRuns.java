@@ -15,7 +15,7 @@ import java.util.function.Function;
 /** Runs the pages of a long job one after the other, on the calling thread. */
 public final class PagedRuns {
     /** The other updates of the node wait for a page, so it is small. */
-    private static final int ROWS_MAX = 50;
+    public static final int ROWS_MAX = 50;
 
     private static final int FAILURES_MAX = 10;
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);

@@ -3,11 +3,15 @@ package io.paxos.internal.tables.runtime;
 
 import io.paxos.Metric;
 import io.paxos.internal.facade.node.ScopedMetric;
+import io.paxos.internal.tables.queue.ClaimAges;
+import io.paxos.internal.tables.queue.ItemPlace;
 import io.paxos.internal.tables.queue.QueueCounts;
 import io.paxos.internal.tables.queue.QueueKeys;
 import io.paxos.internal.tables.state.StateCapture;
 import io.paxos.internal.tables.state.TableReplica;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +58,9 @@ final class QueueMetrics {
 
         // Guarded by this object's monitor.
         private @Nullable QueueCounts counts;
+        private final ClaimAges claims = new ClaimAges();
         private long countedMillis;
+        private long heldMillis;
 
         QueueGauges(String name) {
             this.keys = new QueueKeys(name);
@@ -69,7 +75,11 @@ final class QueueMetrics {
                             ScopedMetric.seconds(
                                     "paxos.queue.delay",
                                     "Time for which the oldest due item has waited for a worker",
-                                    () -> counts().delayMicros() / 1e3))
+                                    () -> counts().delayMicros() / 1e3),
+                            ScopedMetric.seconds(
+                                    "paxos.queue.held",
+                                    "Time for which a worker has held the oldest running item",
+                                    this::heldMillis))
                     .map(metric -> metric.withTag("queue", keys.name()).metric());
         }
 
@@ -79,12 +89,19 @@ final class QueueMetrics {
                     .withTag("state", state);
         }
 
+        private synchronized double heldMillis() {
+            var _ = counts();
+            return (double) heldMillis;
+        }
+
         private synchronized QueueCounts counts() {
             if (counts == null || UpdateRunner.nowMillis() - countedMillis >= COUNT_AGE_MILLIS_MAX) {
                 StateCapture state = replica.capture();
-                counts = QueueCounts.of(state, keys, QueueRunner.dayMicros());
+                Map<ItemPlace, Long> tokens = new LinkedHashMap<>();
+                counts = QueueCounts.of(state, keys, QueueRunner.dayMicros(), tokens::put);
                 replica.discard(state);
                 countedMillis = UpdateRunner.nowMillis();
+                heldMillis = claims.observe(tokens, countedMillis);
             }
             return counts;
         }

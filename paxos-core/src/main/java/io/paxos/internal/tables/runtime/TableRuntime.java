@@ -51,7 +51,7 @@ public final class TableRuntime {
         this.budget = new BudgetReporter(node, replica, sender);
         this.updates = new UpdateRunner(node, replica, budget::sender, reads, this::fail);
         this.watches = new TableWatches(node, replica, this::fail);
-        this.jobs = new BackgroundJobs(node);
+        this.jobs = new BackgroundJobs(node, replica);
         this.queues = new RunningQueues(this, new QueueMetrics(replica));
         this.timer = new Thread(this::runTimer, "paxos-" + node.node() + "-tables-timer");
     }
@@ -147,6 +147,10 @@ public final class TableRuntime {
             firstRead = node.read(ReadLevel.LINEARIZABLE, () -> true).handle((read, failed) -> true);
         }
         return firstRead;
+    }
+
+    public boolean isNearlyFull() {
+        return BudgetReporter.isNearlyFull(replica.usage());
     }
 
     /** Describes the use of the quota, for the refusal of an update. */

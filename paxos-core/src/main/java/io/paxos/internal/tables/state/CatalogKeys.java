@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.state;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.paxos.internal.base.Sha256;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   4 · table                              the catalog; it is never deleted
+ *   4 · hash of a table and a label        marks a drop that has begun; it is never deleted
  *   5 · table · index · values · key       the entry of a row in an index
  *   6 · table · 0 · index                  the progress of an index that is being built
  *   6 · table · 1 · name                   the progress of a migration
@@ -34,6 +38,12 @@ public final class CatalogKeys {
 
     public static byte[] catalogOf(byte[] table) {
         return inSpace(CATALOGS, table);
+    }
+
+    /** No UTF-8 contains the byte 254, so no table has this key. Like a catalog, it passes a full quota. */
+    public static byte[] dropOf(String table, String label) {
+        byte[] drop = RowKeys.concat(RowKeys.prefixOf(table), label.getBytes(UTF_8));
+        return inSpace(CATALOGS, RowKeys.concat(new byte[1], Sha256.of(RowKeys.concat(new byte[] {-2}, drop))));
     }
 
     /** Returns the bytes with which the entries of all indexes of a table begin. */

@@ -47,14 +47,14 @@ final class CatalogFormatsTest {
                             new DeclaredChanges.Conversion(
                                     new TableJson<>(Long.class).outline(),
                                     millis -> "\"1970-01-01T00:00:00Z\"".getBytes(UTF_8))),
-            Catalog.empty("orders").renamedTo("sales"));
+            Catalog.empty("orders").renamedTo("sales").withKeyConstants(List.of("region.EU")));
 
     private static final IndexDefinition INDEX = new IndexDefinition(
             true,
             List.of(
-                    new IndexPart(FIT.stepsOf("address.zip"), IndexKind.TEXT, false),
-                    new IndexPart(FIT.stepsOf("due"), IndexKind.INSTANT, false),
-                    new IndexPart(FIT.stepsOf("count"), IndexKind.NUMBER, true)));
+                    new IndexPart(FIT.stepsOf("address.zip"), IndexKind.TEXT, FieldDefaults.NONE),
+                    new IndexPart(FIT.stepsOf("due"), IndexKind.INSTANT, FieldDefaults.NONE),
+                    new IndexPart(FIT.stepsOf("count"), IndexKind.NUMBER, new FieldDefaults("0", "null"))));
 
     private static final String ROW = "{\"due@2\":\"1970-01-01T00:00:01Z\",\"former\":[{\"code\":\"\\u0041\\\"\"}],"
             + "\"address\":{\"zip\":\"a\"}}\n";

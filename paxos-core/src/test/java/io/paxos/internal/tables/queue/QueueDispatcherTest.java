@@ -9,8 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.paxos.internal.tables.batch.CallEnd;
 import io.paxos.internal.tables.queue.ItemPlace.Section;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -209,5 +213,81 @@ class QueueDispatcherTest {
         settle(dispatcher);
 
         assertEquals(new QueueCounts(0, 8, 0, 0, 0), rows.countsAt(0));
+    }
+
+    @Test
+    void aClaimThatEndsAfterACloseIsReturned() {
+        QueueDispatcher dispatcher = workers(2);
+        enqueue(2);
+        QueueStep claim = poll(dispatcher, ALONE).getFirst();
+
+        dispatcher.close();
+        dispatcher.onEnd(claim, rows.update(claim::run), nowMicros);
+        settle(dispatcher);
+
+        assertTrue(dispatcher.isDrained());
+        assertEquals(new QueueCounts(2, 0, 0, 0, 0), rows.countsAt(0));
+    }
+
+    private final QueueRows hourly = new QueueRows("mails", after -> after.plusSeconds(3_600));
+
+    private QueueDispatcher hourlyWorkers() {
+        var dispatcher = new QueueDispatcher(hourly, new QueuePolicy(10_000, 1, 1, 1), 2, random, () -> nowMicros);
+        settle(dispatcher);
+        return dispatcher;
+    }
+
+    @Test
+    void aCancelledRunIsPlannedAgain() {
+        QueueDispatcher dispatcher = hourlyWorkers();
+
+        assertEquals(new CallEnd.Returned(true), rows.update(update -> hourly.cancel(update, "1970-01-01T01:00:00Z")));
+        settle(dispatcher);
+
+        assertEquals(1, rows.countsAt(0).later());
+    }
+
+    @Test
+    void aRetriedRunOverlapsNoOther() {
+        QueueDispatcher dispatcher = hourlyWorkers();
+        nowMicros = 3_600 * SECOND;
+        LeasedItem first = take(dispatcher);
+        dispatcher.onHandled(first, "refused", nowMicros);
+        settle(dispatcher);
+        nowMicros *= 2;
+        LeasedItem second = take(dispatcher);
+        Supplier<CallEnd> retry =
+                () -> rows.update(update -> hourly.retry(update, first.item().id(), nowMicros));
+
+        assertEquals(new CallEnd.Returned(false), retry.get());
+        dispatcher.onHandled(second, null, nowMicros);
+        settle(dispatcher);
+        assertEquals(new CallEnd.Returned(true), retry.get());
+        nowMicros *= 2;
+
+        assertEquals(first.item().id(), take(dispatcher).item().id());
+        assertNull(take(dispatcher));
+    }
+
+    @Test
+    void theAgeOfAClaimOutlastsItsRenewals() {
+        QueueDispatcher dispatcher = workers(1);
+        var ages = new ClaimAges();
+        LongSupplier age = () -> {
+            Map<ItemPlace, Long> tokens = new LinkedHashMap<>();
+            var _ = QueueCounts.of(rows.replica.capture(), rows.queue.keys(), nowMicros, tokens::put);
+            return ages.observe(tokens, nowMicros / 1_000);
+        };
+        enqueue(2);
+        LeasedItem hung = take(dispatcher);
+        assertEquals(0, age.getAsLong());
+
+        nowMicros += 60 * SECOND;
+        settle(dispatcher);
+        assertEquals(60_000, age.getAsLong());
+
+        dispatcher.onHandled(hung, null, nowMicros);
+        assertNotNull(take(dispatcher));
+        assertEquals(0, age.getAsLong());
     }
 }

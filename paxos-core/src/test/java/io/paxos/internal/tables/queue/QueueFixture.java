@@ -55,6 +55,6 @@ final class QueueFixture {
     }
 
     QueueCounts countsAt(long dayMicros) {
-        return QueueCounts.of(replica.capture(), queue.keys(), dayMicros);
+        return QueueCounts.of(replica.capture(), queue.keys(), dayMicros, (_, _) -> {});
     }
 }
