@@ -60,6 +60,9 @@ final class AttendanceMutants {
                                 "return Math.min(silentMillis, progress.silentMillis()) >= silentMillisMax;",
                                 "return false;")
                         .caughtBy(CLUSTER + "anIdleLogGetsNoEntryAndTheFirstCommandNeedsNoSilentMember", SCRIPTED),
+                Mutant.of("new-learner-vouches", "C1", "a learner's new directory vouches for its lost one")
+                        .in("AbsentMembers", "asVoter.isEmpty() && !known.isMarked(node)", "node.isNone()")
+                        .caughtBy(CLUSTER + "theLogNamesTheDirectoryOfALearnerBeforeThatAppliesACommand", SCRIPTED),
                 Mutant.of("member-enters-early", "C1", "a skip waits for the catch-up of a returning member")
                         .in("OwnAttendance", "isCurrent && maySubmit(inAtMillis)", "maySubmit(inAtMillis)")
                         .caughtBy(CLUSTER + "aMemberEntersOnlyWhenItHasCaughtUp", SCRIPTED));

@@ -9,6 +9,8 @@ import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.failure.SkipRequest;
+import io.paxos.internal.node.driver.member.ChangeOutcome;
+import io.paxos.internal.node.driver.member.MembershipEdits;
 import io.paxos.internal.node.failure.Attendance;
 import io.paxos.internal.node.failure.AttendanceNotice;
 import io.paxos.internal.node.failure.FailurePolicy;
@@ -279,6 +281,21 @@ class AttendanceTest {
         sendBadAndGood(leader, "good");
 
         assertTrue(isOut(absent));
+    }
+
+    @Test
+    void theLogNamesTheDirectoryOfALearnerBeforeThatAppliesACommand() {
+        TurnedNode learner = connect(cluster.join(4));
+        learner.machine = command -> command;
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        leader.driver.changeMembership(
+                MembershipEdits.basedOn(1).addLearner(learner.self.node(), "d:1"), 9_000, outcomes::add);
+        cluster.runUntil("the learner is added", () -> !outcomes.isEmpty());
+
+        leader.submit("first", 5_000);
+        awaitApplied(learner, "first");
+
+        assertEquals(List.of(learner.self), leader.driver.attendance().ofAll().directoriesOf(learner.self.node()));
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.paxos.internal.simulation.fault;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.internal.group.GroupRules;
+import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.Application;
@@ -63,8 +64,9 @@ public final class RestoreOracle {
      * Applies the slots that the restored cluster must have exactly as the old one chose them.
      *
      * @param copied also the uncertain slots, which can decide to skip an earlier command
+     * @param stored the skips that the source has learned from other members
      */
-    public void applyOldLog(Membership founding, List<Proposal> log, List<Proposal> copied) {
+    public void applyOldLog(Membership founding, List<Proposal> log, List<Proposal> copied, List<Skip> stored) {
         Application machine = new Application() {
             @Override
             public byte[] apply(Entry entry) {
@@ -79,6 +81,7 @@ public final class RestoreOracle {
         LogApplier applier = new LogApplier(machine, new GroupRules(machine), SessionId.NONE, 1, Long.MAX_VALUE);
         applier.setFoundingMembership(founding);
         copied.stream().map(SkipCodec::decidedIn).filter(Objects::nonNull).forEach(applier.skips()::add);
+        stored.forEach(applier.skips()::add);
         applier.apply(log);
         keptSlot = applier.applied();
         agreedTimeMillis = applier.agreedTimeMillis();

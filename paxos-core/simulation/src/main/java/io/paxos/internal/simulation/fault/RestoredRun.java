@@ -152,7 +152,10 @@ final class RestoredRun<I, O> {
         }
         RestoreOracle created = new RestoreOracle(oldCluster.newStateMachine(), slots, this::report);
         created.applyOldLog(
-                oldCluster.recorder().historyAsOf(0).current(), old.logUpTo(kept), old.logUpTo(slots.last()));
+                oldCluster.recorder().historyAsOf(0).current(),
+                old.logUpTo(kept),
+                old.logUpTo(slots.last()),
+                survivor.storedSkips());
         recorder.setEventListener(event -> {
             if (event instanceof TraceEvent.Executed executed) {
                 created.onExecuted(executed);

@@ -2,13 +2,18 @@
 package io.paxos.internal.simulation.fault;
 
 import io.paxos.internal.hostlog.HostLog;
+import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.Ballot;
+import io.paxos.internal.node.failure.FailureFile;
 import io.paxos.internal.simulation.node.SimulatedNode;
 import io.paxos.internal.simulation.node.SimulatedProcess;
 import io.paxos.internal.simulation.world.SimulatedDisk;
 import io.paxos.model.NodeId;
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +55,17 @@ public record Survivor(
                 disk.newestSnapshotSlot() > 0 && isLogContinued,
                 promised,
                 disk.sibling(HostLog.DIRECTORY));
+    }
+
+    /** Returns the skips that the node has stored. Their decisions may lie beyond its log. */
+    public List<Skip> storedSkips() {
+        var copy = new SimulatedDisk("copy of " + node, new SplittableRandom(0));
+        copy.rollBack(new TreeMap<>(files));
+        try {
+            return FailureFile.readFrom(copy).skips();
+        } catch (IOException damaged) {
+            return List.of();
+        }
     }
 
     /** Returns a copy that later writes to the host log leave unchanged. */

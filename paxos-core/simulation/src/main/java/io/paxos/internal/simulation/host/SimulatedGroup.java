@@ -234,7 +234,8 @@ public final class SimulatedGroup<S, I, O> implements HostNetwork {
         oracle.applyOldLog(
                 cluster.recorder().historyAsOf(0).current(),
                 chosenLog.logUpTo(slots.certain()),
-                chosenLog.logUpTo(slots.last()));
+                chosenLog.logUpTo(slots.last()),
+                List.of());
         return new RestoredData(oracle, slots.firstNew());
     }
 

@@ -67,6 +67,7 @@ public final class AbsentMembers {
 
     private long checkAtMillis = Long.MIN_VALUE;
     private long checkedLeadershipMillis;
+    private long checkedVersion;
     private long passedSlot;
 
     public AbsentMembers(
@@ -137,10 +138,15 @@ public final class AbsentMembers {
     /** Call this before commands reach the core. It checks the members once per heartbeat interval. */
     public void beforeCommands() {
         long nowMillis = clock.coreMillis();
-        boolean isNewLeader = checkedLeadershipMillis != leaderMonitor.changedMillis();
-        if (!leaderMonitor.isSelfLeading() || (nowMillis < checkAtMillis && !isNewLeader)) {
+        if (!leaderMonitor.isSelfLeading()) {
             return;
         }
+        long version = duties.members().history().current().version();
+        boolean isChanged = checkedLeadershipMillis != leaderMonitor.changedMillis() || checkedVersion != version;
+        if (nowMillis < checkAtMillis && !isChanged) {
+            return;
+        }
+        checkedVersion = version;
         checkAtMillis = nowMillis + timing.heartbeatMillis();
         checkedLeadershipMillis = leaderMonitor.changedMillis();
         List<Command> notices =
@@ -157,6 +163,9 @@ public final class AbsentMembers {
         boolean isAnyOut = false;
         for (NodeId node : others) {
             Contact contact = contactOf(node);
+            if (isWitness(node, contact)) {
+                continue;
+            }
             if (attendance.ofAll().isOut(node)) {
                 isAnyOut = true;
                 contact.outAtMillis = Long.MIN_VALUE;
@@ -173,15 +182,22 @@ public final class AbsentMembers {
         return notices;
     }
 
+    private boolean isWitness(NodeId node, Contact contact) {
+        return contact.directory != null
+                ? contact.directory.isWitness()
+                : duties.members().history().current().voters().stream()
+                        .anyMatch(voter -> voter.node().equals(node) && voter.isWitness());
+    }
+
     private boolean isAbsent(NodeId node, Contact contact) {
         Membership members = duties.members().history().current();
         List<MemberId> asVoter = members.voters().stream()
                 .filter(voter -> voter.node().equals(node))
                 .toList();
-        if (asVoter.stream().anyMatch(MemberId::isWitness)) {
-            return false;
-        }
         Attendance known = attendance.ofAll();
+        if (asVoter.isEmpty() && !known.isMarked(node)) {
+            return true; // No membership names a learner's directory. A new one could otherwise vouch for a lost one.
+        }
         List<MemberId> awaited = known.isMarked(node) ? known.directoriesOf(node) : asVoter;
         MemberId running = contact.directory;
         boolean hasLostDirectory = running != null && !awaited.stream().allMatch(running::equals);
