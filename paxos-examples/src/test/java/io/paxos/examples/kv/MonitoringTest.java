@@ -11,9 +11,15 @@ import io.paxos.PaxosNode;
 import io.paxos.build.Prerequisites;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.model.Position;
+import io.paxos.tables.TableMachine;
+import io.paxos.tables.Tables;
+import io.paxos.tables.WorkQueue;
+import io.paxos.testing.TestCluster;
 import io.paxos.transport.netty.Ports;
+import io.paxos.transport.netty.admin.AdminServer;
 import io.paxos.transport.netty.admin.HttpAnswer;
 import io.paxos.transport.netty.client.PaxosClient;
+import io.paxos.typed.Codec;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -22,6 +28,7 @@ import java.net.ServerSocket;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -113,6 +120,7 @@ class MonitoringTest {
 
     @Test
     void aScrapeHasExactlyTheDocumentedMetricsAndAgreesWithJmx() throws Exception {
+        String ofQueues = scrapeWithQueue();
         for (int node = 0; node < KvCluster.NODES; node++) {
             cluster.embed(
                     node,
@@ -139,7 +147,8 @@ class MonitoringTest {
                             scrape.replaceAll("transport_\\w+", "transport_*_total")));
             findAll("(paxos_\\w+)", Files.readString(ALERTS)).stream()
                     .filter(name -> !name.startsWith("paxos_group"))
-                    .forEach(name -> assertTrue(scrape.contains(name + "{"), name));
+                    .forEach(name -> assertTrue(
+                            (name.startsWith("paxos_queue_") ? ofQueues : scrape).contains(name + "{"), name));
             assertSamePositiveValue(node, "commands.done", "commands_total{outcome=\"done\"}");
             assertSamePositiveValue(node, "slots.applied", "slots_applied{}");
             assertSamePositiveValue(node, "member.reachable.n2", "member_reachable{member=\"n2\"}");
@@ -158,6 +167,21 @@ class MonitoringTest {
         eventually("the metrics of n3 disappear", () -> !scrape(0).contains("member=\"n3\""));
     }
 
+    /** The key-value server has no tables, so another node shows the metrics of a queue. */
+    private static String scrapeWithQueue() throws IOException {
+        Duration timeout = Duration.ofMinutes(1);
+        try (var nodes = TestCluster.builder(TableMachine::new)
+                        .voters(1)
+                        .timeout(timeout)
+                        .start();
+                AdminServer admin =
+                        AdminServer.on("127.0.0.1", 0).server(nodes.node(1)).start()) {
+            Tables tables = nodes.machine(nodes.node(1)).tables().withTimeout(timeout);
+            tables.update(rows -> rows.enqueue(WorkQueue.of("mails", Codec.LONG), 1L));
+            return HttpAnswer.get(admin.localAddress().getPort(), "/metrics").body();
+        }
+    }
+
     /** A rule that keeps the label would otherwise fire with the same text for each group. */
     @Test
     void everyRuleOnAMetricOfReplicasNamesTheGroupOrAggregates() throws Exception {
@@ -168,7 +192,7 @@ class MonitoringTest {
             PaxosNode replica = hosts.host(1).group(1).orElseThrow().node();
             replica.reader().hold("audit", Position.FIRST).join();
             await(0, "/metrics", 200, "paxos_log_hold_limit_bytes");
-            scrape = scrape(0) + TransactionCommandsTest.scrapeAfterTransaction();
+            scrape = scrape(0) + TransactionCommandsTest.scrapeAfterTransaction() + scrapeWithQueue();
         }
         Set<String> ofReplicas = findAll("(paxos_\\w+)\\{[^}]*group=", scrape);
         for (String rule : Files.readString(ALERTS).split("- alert: ", -1)) {
