@@ -104,7 +104,7 @@ class IndexSimulationTest {
                         "if (fit.storedOf(index).isPresent()) {"),
                 new IndexTrap(
                         "duplicates do not stop the building of a unique index",
-                        18,
+                        52,
                         "internal.tables.catalog.IndexedRows",
                         "insertion(index, key, requireValues(index, key, findMembers(value)))",
                         "insertion(index, key,"
