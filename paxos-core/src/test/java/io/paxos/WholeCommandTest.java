@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -131,7 +132,9 @@ class WholeCommandTest {
             awaitCount(cluster, 1);
 
             var bad = submit(sender, "bad");
-            hasReachedCommand.await();
+            while (!hasReachedCommand.await(10, TimeUnit.MILLISECONDS)) {
+                bad = bad.isDone() ? submit(sender, "bad") : bad; // On a slow machine, n3 can be out for a moment.
+            }
             cluster.isolate(late);
             isCutOff.complete(null);
             CounterCalls.awaitReason(cluster, sender, "[n3] has not answered");

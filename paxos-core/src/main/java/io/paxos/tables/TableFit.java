@@ -59,7 +59,11 @@ final class TableFit {
         this.schema = fields;
         this.planned = fields == null ? keyed : fields.catalog();
         if (fields != null) {
-            table.indexes.forEach(index -> add(index, index.definitionIn(fields)));
+            List<IndexDefinition> existing = planned.indexes().stream()
+                    .filter(StoredIndex::isMaintained)
+                    .map(StoredIndex::definition)
+                    .toList();
+            table.indexes.forEach(index -> add(index, index.definitionIn(fields).stableAmong(existing)));
         }
         this.missing = definitions.values().stream()
                 .filter(definition -> planned.indexOf(definition).isEmpty() && !planned.isSuperseded(definition))

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -170,6 +171,40 @@ class DeploymentsTest {
 
         assertEquals(List.of(0), tables.read(rows -> rows.scan(bySize).prefix(3).keys()));
         assertRefused(INCOMPATIBLE, "only newer code can compute", () -> put(table(Bare.class), 1, new Bare("bo")));
+    }
+
+    @Test
+    void anIndexOnAComputedDefaultRefusesANull() {
+        record Unsized(String email, Integer size) {}
+        Index<Integer, Sized> bySize = table(Sized.class).index("size");
+        put(table(Unsized.class), 0, new Unsized("ann", null));
+
+        assertEquals(List.of(0), tables.read(rows -> rows.scan(bySize).prefix(3).keys()));
+        assertRefused(
+                INCOMPATIBLE,
+                "only newer code can compute",
+                () -> put(table(Unsized.class), 1, new Unsized("bo", null)));
+    }
+
+    private record Stamped(String email, Long created) {
+        private static final AtomicLong CLOCK = new AtomicLong();
+
+        Stamped {
+            created = created == null ? CLOCK.get() : created;
+        }
+    }
+
+    @Test
+    void aDefaultFromTheClockAddsNoIndexAtEachStart() {
+        for (int start = 1; start <= 20; start++) {
+            Stamped.CLOCK.set(start);
+            Table<Integer, Stamped> table = table(Stamped.class);
+            Index<Integer, Stamped> byCreation = table.index("created");
+            put(table, start, new Stamped("ann", null));
+
+            long count = tables.read(rows -> rows.scan(byCreation).count());
+            assertEquals(start, count);
+        }
     }
 
     @Test

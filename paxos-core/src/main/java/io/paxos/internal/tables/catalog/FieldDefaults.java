@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * entries. Each is a text of JSON.
  *
  * @param ifMissing empty if the value is not constant. The index then cannot hold a row without the field
+ * @param ifNull the same for a field that is null
  */
 public record FieldDefaults(String ifMissing, String ifNull) {
     private static final String NULL = "null";
@@ -33,11 +34,19 @@ public record FieldDefaults(String ifMissing, String ifNull) {
         Set<String> missing = probe(json, path, false);
         Set<String> nulls = isPrimitive ? Set.of() : probe(json, path, true);
         String zero = kind == IndexKind.BOOLEAN ? "false" : "0";
-        String ifMissing = isPrimitive ? zero : NULL;
-        if (!missing.isEmpty() && !missing.contains(NULL)) {
-            ifMissing = constantOf(missing, kind).orElse("");
-        }
-        return new FieldDefaults(ifMissing, constantOf(nulls, kind).orElse(NULL));
+        return new FieldDefaults(defaultOf(missing, kind, isPrimitive ? zero : NULL), defaultOf(nulls, kind, NULL));
+    }
+
+    private static String defaultOf(Set<String> probed, IndexKind kind, String ifNone) {
+        return probed.isEmpty() || probed.contains(NULL)
+                ? ifNone
+                : constantOf(probed, kind).orElse("");
+    }
+
+    /** Returns these defaults without those on which another process disagrees. They are not constant. */
+    FieldDefaults agreedWith(FieldDefaults other) {
+        return new FieldDefaults(
+                ifMissing.equals(other.ifMissing) ? ifMissing : "", ifNull.equals(other.ifNull) ? ifNull : "");
     }
 
     /** A time may come from the clock, although two probes agree. */
@@ -116,12 +125,13 @@ public record FieldDefaults(String ifMissing, String ifNull) {
         return JsonSlice.of(json.getBytes(UTF_8));
     }
 
-    /** @throws IllegalArgumentException if the field is missing, and its default is not constant */
+    /** @throws IllegalArgumentException if the field has no value, and its default is not constant */
     JsonSlice applyTo(@Nullable JsonSlice stored) {
-        if (stored != null) {
-            return stored.isNull() ? parse(ifNull) : stored;
+        if (stored != null && !stored.isNull()) {
+            return stored;
         }
-        checkArgument(!ifMissing.isEmpty(), "it lacks a field whose default only newer code can compute");
-        return parse(ifMissing);
+        String value = stored == null ? ifMissing : ifNull;
+        checkArgument(!value.isEmpty(), "it lacks a field whose default only newer code can compute");
+        return parse(value);
     }
 }

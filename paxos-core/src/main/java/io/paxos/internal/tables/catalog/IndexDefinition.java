@@ -4,6 +4,7 @@ package io.paxos.internal.tables.catalog;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.json.JsonSlice;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,38 @@ public record IndexDefinition(boolean isUnique, List<IndexPart> parts) {
             part.kind().write(part.valueIn(row), bytes);
         }
         return new Values(bytes.toByteArray(), hasNull);
+    }
+
+    /**
+     * Returns this definition, unless an existing one differs only in its defaults. A default may come from the clock,
+     * and each start would then add an index. So the result counts such a default as computed.
+     */
+    public IndexDefinition stableAmong(List<IndexDefinition> existing) {
+        if (existing.contains(this)) {
+            return this;
+        }
+        IndexDefinition stable = this;
+        for (IndexDefinition other : existing) {
+            if (other.agreedWith(this).equals(agreedWith(other))) {
+                stable = stable.agreedWith(other);
+            }
+        }
+        return stable;
+    }
+
+    /** Keeps only the defaults on which the other definition agrees. */
+    private IndexDefinition agreedWith(IndexDefinition other) {
+        List<IndexPart> agreed = new ArrayList<>(parts);
+        for (int i = 0; i < Math.min(parts.size(), other.parts.size()); i++) {
+            IndexPart part = parts.get(i);
+            agreed.set(
+                    i,
+                    new IndexPart(
+                            part.path(),
+                            part.kind(),
+                            part.defaults().agreedWith(other.parts.get(i).defaults())));
+        }
+        return new IndexDefinition(isUnique, agreed);
     }
 
     public boolean hasConvertedField() {
