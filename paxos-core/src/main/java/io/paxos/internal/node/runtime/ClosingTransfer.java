@@ -41,15 +41,7 @@ record ClosingTransfer(NodeComponents components, CoreInbox inbox, StatusPublish
     }
 
     private void transfer(long deadline) {
-        DriverStatus current = publisher.status();
-        NodeId node = current.self().node();
-        Membership membership = current.cluster().membership();
-        boolean canReachOtherVoter = membership != null
-                && membership.voters().stream()
-                        .map(MemberId::node)
-                        .anyMatch(voter ->
-                                !voter.equals(node) && components.transport().isReachable(voter));
-        if (!isSelfLeader(current) || !canReachOtherVoter) {
+        if (!isSelfLeader(publisher.status()) || !canReachOtherVoter()) {
             return;
         }
         CompletableFuture<Boolean> transferStarted = new CompletableFuture<>();
@@ -67,8 +59,22 @@ record ClosingTransfer(NodeComponents components, CoreInbox inbox, StatusPublish
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException notBegun) {
-            LOG.debug("{}: closes without transferring leadership", node, notBegun);
+            LOG.debug(
+                    "{}: closes without transferring leadership",
+                    publisher.status().self().node(),
+                    notBegun);
         }
+    }
+
+    boolean canReachOtherVoter() {
+        DriverStatus current = publisher.status();
+        NodeId node = current.self().node();
+        Membership membership = current.cluster().membership();
+        return membership != null
+                && membership.voters().stream()
+                        .map(MemberId::node)
+                        .anyMatch(voter ->
+                                !voter.equals(node) && components.transport().isReachable(voter));
     }
 
     private void releaseReaderLease(long deadline) {

@@ -495,7 +495,10 @@ public final class NodeRuntime {
             closingTransfer().run();
         }
         if (takesSnapshotAtClose()) {
-            avoidLeading();
+            parts.inbox.put(_ -> parts.reporter.onClosing());
+            if (closingTransfer().canReachOtherVoter()) { // Otherwise it would try a voter that has ended.
+                avoidLeading();
+            }
             new ClosingSnapshot(parts.inbox, parts.shutdown).run();
         }
         if (!parts.stop.isRequested() && !parts.instruments.isCoreStalled()) {

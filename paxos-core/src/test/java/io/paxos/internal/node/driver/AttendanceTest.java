@@ -285,14 +285,18 @@ class AttendanceTest {
 
     @Test
     void theLogNamesTheDirectoryOfALearnerBeforeThatAppliesACommand() {
+        leader.driver.attendance().keepAllIn(); // It would take the new learner for silent.
         TurnedNode learner = connect(cluster.join(4));
         learner.machine = command -> command;
         List<ChangeOutcome> outcomes = new ArrayList<>();
         leader.driver.changeMembership(
                 MembershipEdits.basedOn(1).addLearner(learner.self.node(), "d:1"), 9_000, outcomes::add);
         cluster.runUntil("the learner is added", () -> !outcomes.isEmpty());
+        cluster.run(1_000);
+        leader.driver.transferLeadership(absent.self.node());
+        cluster.run(1_000);
 
-        leader.submit("first", 5_000);
+        absent.submit("first", 5_000);
         awaitApplied(learner, "first");
 
         assertEquals(List.of(learner.self), leader.driver.attendance().ofAll().directoriesOf(learner.self.node()));
