@@ -77,7 +77,7 @@ class ReturningDisksTest {
         return Stream.of(
                 new Guard(ledger, "seen == null || durable.mayHaveHad(seen)", "true"),
                 new Guard(ledger, "stored.sightings().forEach(each -> sightings.put(each.peer().node(), each));", ""),
-                new Guard(ledger, "next.encode());\n            directory.force();", "next.encode());"),
+                new Guard("transport.StoredAges", "encode());\n        directory.force();", "encode());"),
                 new Guard("transport.StoredAges", " && last.step() >= age.step()", ""),
                 new Guard(
                         "transport.StoredAges", "last.process() == age.process() && last.step() >= age.step()", "true"),
