@@ -56,9 +56,11 @@ class ReleasedSamplesIT {
     @ParameterizedTest
     @MethodSource("quotas")
     void theQuotaContinues(String program) throws IOException {
+        String onOldDirectory = program.replace("Path.of(\"quotas\"", "Path.of(\"data\"");
+
         assertEquals(
                 List.of("730", "760", "790"),
-                MarkdownPage.findAll("(?m)^Quota\\[left=(\\d+), changed=", runOnThreeNodes(program, "quotas")));
+                MarkdownPage.findAll("(?m)^Quota\\[left=(\\d+), changed=", runOnThreeNodes(onOldDirectory, "quotas")));
     }
 
     /** Returns the sorted lines of the three processes. */
