@@ -11,6 +11,7 @@ import io.paxos.typed.Transition;
 import io.paxos.typed.ValueMachine;
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,6 +52,8 @@ public final class MinorityBenchmark implements AutoCloseable {
         public static void main(String[] arguments) throws IOException {
             int number = Integer.parseInt(arguments[1]);
             long beganNanos = System.nanoTime();
+            PrintStream toParent = System.out;
+            System.setOut(System.err); // The parent reads one line, so the log would fill the pipe.
             try (var node = PaxosNode.builder()
                             .cluster("minority")
                             .node("n" + number)
@@ -70,7 +73,7 @@ public final class MinorityBenchmark implements AutoCloseable {
                             .gateway(node.clients())
                             .start()) {
                 node.awaitReady(START_TIMEOUT);
-                System.out.println((System.nanoTime() - beganNanos) / 1_000_000);
+                toParent.println((System.nanoTime() - beganNanos) / 1_000_000);
                 var _ = System.in.readAllBytes();
             }
         }
