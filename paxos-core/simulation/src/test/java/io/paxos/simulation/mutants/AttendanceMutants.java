@@ -64,7 +64,7 @@ final class AttendanceMutants {
                         .in("AbsentMembers", "asVoter.isEmpty() && !known.isMarked(node)", "node.isNone()")
                         .caughtBy(CLUSTER + "theLogNamesTheDirectoryOfALearnerBeforeThatAppliesACommand", SCRIPTED),
                 Mutant.of("member-enters-early", "C1", "a skip waits for the catch-up of a returning member")
-                        .in("OwnAttendance", "isCurrent && maySubmit(inAtMillis)", "maySubmit(inAtMillis)")
+                        .in("OwnAttendance", "isCurrent && inRetry.isDue()", "inRetry.isDue()")
                         .caughtBy(CLUSTER + "aMemberEntersOnlyWhenItHasCaughtUp", SCRIPTED));
     }
 }

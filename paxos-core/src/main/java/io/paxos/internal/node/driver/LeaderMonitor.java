@@ -22,6 +22,7 @@ public final class LeaderMonitor {
     private boolean known;
     private boolean electedHere;
     private boolean leadsHere;
+    private long changes;
     private long changedMillis;
     private NodeId lastOtherLeader = NodeId.NONE;
     private long skippedTickMillis = Long.MIN_VALUE;
@@ -37,6 +38,7 @@ public final class LeaderMonitor {
         known = !changed.leader().isNone();
         electedHere = changed.leader().owner().equals(self);
         leadsHere = electedHere && changed.leadsHere();
+        changes++;
         changedMillis = clock.coreMillis();
         lastOtherLeader = known && !electedHere ? changed.leader().owner().node() : lastOtherLeader;
         gaps.onLeaderChanged(changed.leader(), clock.iterationMillis());
@@ -76,6 +78,11 @@ public final class LeaderMonitor {
 
     public boolean isKnown() {
         return known;
+    }
+
+    /** Returns a number that rises with each change of the leader, also if the same one stops or resumes its work. */
+    public long changes() {
+        return changes;
     }
 
     /** Returns the core's time at the last change of the leader. */

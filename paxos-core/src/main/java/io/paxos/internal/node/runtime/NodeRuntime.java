@@ -47,6 +47,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -502,7 +503,8 @@ public final class NodeRuntime {
             new ClosingSnapshot(parts.inbox, parts.shutdown).run();
         }
         if (!parts.stop.isRequested() && !parts.instruments.isCoreStalled()) {
-            new ClosingAbsence(parts.components, parts.inbox, parts.publisher, parts.shutdown).run(leaveDeadlineNanos);
+            LongSupplier progress = () -> parts.publisher.status().applied() + parts.reporter.skips();
+            new ClosingAbsence(parts.components, parts.inbox, progress, parts.shutdown).run(leaveDeadlineNanos);
         }
         parts.stop.close();
         parts.shutdown.awaitCompletion();

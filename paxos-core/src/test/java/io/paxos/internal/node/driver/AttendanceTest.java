@@ -104,6 +104,20 @@ class AttendanceTest {
     }
 
     @Test
+    void aNewLeaderGetsTheNoticesThatTheOldOneHasDroppedAtOnce() {
+        cluster.lost =
+                sent -> sent.to().equals(leader.self.node()) && sent.frame().message() instanceof Message.Forward;
+        leader.submit("bad", 20_000);
+        leader.submit("good", 20_000);
+        cluster.run(50);
+
+        leader.driver.transferLeadership(absent.self.node());
+        cluster.run(300);
+
+        assertEquals(List.of("good"), leader.applied());
+    }
+
+    @Test
     void anUnreachableMemberIsOutAtOnce() {
         cluster.down.add(number);
         leader.reachable = peer -> peer.number() != number;

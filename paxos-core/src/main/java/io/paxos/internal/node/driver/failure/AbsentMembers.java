@@ -66,7 +66,7 @@ public final class AbsentMembers {
     private final Map<NodeId, Contact> contacts = new HashMap<>();
 
     private long checkAtMillis = Long.MIN_VALUE;
-    private long checkedLeadershipMillis;
+    private long checkedLeaderChanges;
     private long checkedVersion;
     private long passedSlot;
 
@@ -142,13 +142,13 @@ public final class AbsentMembers {
             return;
         }
         long version = duties.members().history().current().version();
-        boolean isChanged = checkedLeadershipMillis != leaderMonitor.changedMillis() || checkedVersion != version;
+        boolean isChanged = checkedLeaderChanges != leaderMonitor.changes() || checkedVersion != version;
         if (nowMillis < checkAtMillis && !isChanged) {
             return;
         }
         checkedVersion = version;
         checkAtMillis = nowMillis + timing.heartbeatMillis();
-        checkedLeadershipMillis = leaderMonitor.changedMillis();
+        checkedLeaderChanges = leaderMonitor.changes();
         List<Command> notices =
                 core.proposesNewFormats() && !attendance.keepsAllIn() ? dueNotices(nowMillis) : List.of();
         if (!notices.isEmpty()) {

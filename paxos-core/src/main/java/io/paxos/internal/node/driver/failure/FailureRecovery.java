@@ -96,6 +96,8 @@ public final class FailureRecovery {
     private final long pollMillis;
     private final SkipExchange skips;
     private final SkipProposer proposer;
+    private final NoticeRetry noticeRetry;
+    private final NoticeRetry skipRetry;
 
     private Stage stage = Stage.NONE;
     private @Nullable Incident incident;
@@ -115,8 +117,6 @@ public final class FailureRecovery {
     private long readAtMillis;
     private long pollAtMillis = Long.MIN_VALUE;
     private long pauseEndMillis;
-    private long noticeAtMillis;
-    private long skipAtMillis;
     private long lastChosenMillis;
     private long lastPassedMillis;
 
@@ -153,6 +153,8 @@ public final class FailureRecovery {
         this.floor = floor;
         this.pollMillis = options.timing().electionTimeoutMinMillis();
         this.skips = new SkipExchange(self, outbox, feed, workers, floor);
+        this.noticeRetry = new NoticeRetry(clock, leaderMonitor);
+        this.skipRetry = new NoticeRetry(clock, leaderMonitor);
         this.proposer = new SkipProposer(SETTLE_POLLS * pollMillis);
     }
 
@@ -205,8 +207,8 @@ public final class FailureRecovery {
         awaitsStep = false;
         read = null;
         readAtMillis = Long.MIN_VALUE;
-        noticeAtMillis = Long.MIN_VALUE;
-        skipAtMillis = Long.MIN_VALUE;
+        noticeRetry.reset();
+        skipRetry.reset();
     }
 
     private MembershipHistory membersAt(OpenFailure open) {
@@ -402,20 +404,15 @@ public final class FailureRecovery {
         Skip call = open.failure.skip();
         var notice = new FailureNotice(kind, self, boot, new Skip(call.position(), call.check(), ""));
         boolean isChosen = open.contains(notice);
-        if (!isChosen && maySubmit(noticeAtMillis)) {
-            noticeAtMillis = submit(notice.toCommand());
+        if (!isChosen && noticeRetry.isDue()) {
+            submit(notice.toCommand(), noticeRetry);
         }
         return isChosen;
     }
 
-    private boolean maySubmit(long dueMillis) {
-        return clock.iterationMillis() >= dueMillis && leaderMonitor.takesCommands();
-    }
-
-    /** Returns when to submit the command again. */
-    private long submit(Command command) {
+    private void submit(Command command, NoticeRetry retry) {
+        retry.onSubmitted(options.retryMillis());
         core.stepAndDrain(new Event.CommandsSubmitted(List.of(command)));
-        return clock.iterationMillis() + options.retryMillis();
     }
 
     private void compareWithOthers(Incident open, MembershipHistory members, long nowMillis) {
@@ -439,7 +436,7 @@ public final class FailureRecovery {
                 publish(open.failure.isNew() ? FailureNotice.Kind.FAILED : FailureNotice.Kind.FAILED_IN_REPLAY, open);
         if (proposer.isDue(open, members, nowMillis) && isPublished && mayProposeSkip(open, nowMillis)) {
             proposer.onProposed(open.log.lastSlot() + 1);
-            skipAtMillis = submit(SkipCodec.commandFor(open.log.lastSlot() + 1, open.failure.skip()));
+            submit(SkipCodec.commandFor(open.log.lastSlot() + 1, open.failure.skip()), skipRetry);
         }
         if (stage == Stage.PAUSED) {
             boolean isFutile = isPassed
@@ -471,6 +468,6 @@ public final class FailureRecovery {
                 return true;
             }
         }
-        return nowMillis - lastChosenMillis >= options.timing().heartbeatMillis() && maySubmit(skipAtMillis);
+        return nowMillis - lastChosenMillis >= options.timing().heartbeatMillis() && skipRetry.isDue();
     }
 }

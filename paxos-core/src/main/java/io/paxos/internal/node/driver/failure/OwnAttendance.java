@@ -48,11 +48,11 @@ public final class OwnAttendance {
     private final MemberDuties duties;
     private final FailureRecovery failures;
     private final AttendanceReader reader;
+    private final NoticeRetry inRetry;
+    private final NoticeRetry outRetry;
 
     private @Nullable JournalRead read;
     private long readAtMillis = Long.MIN_VALUE;
-    private long inAtMillis = Long.MIN_VALUE;
-    private long outAtMillis = Long.MIN_VALUE;
     private boolean keepsAllIn;
     private boolean isClosing;
     private @Nullable Runnable closeListener;
@@ -82,6 +82,8 @@ public final class OwnAttendance {
         this.duties = duties;
         this.failures = failures;
         this.reader = new AttendanceReader(self, restored, failures.skips()::storeNew);
+        this.inRetry = new NoticeRetry(clock, leaderMonitor);
+        this.outRetry = new NoticeRetry(clock, leaderMonitor);
         feed.setBarrier(reader);
     }
 
@@ -107,7 +109,7 @@ public final class OwnAttendance {
     public void leave(Runnable listener) {
         isClosing = true;
         closeListener = listener;
-        outAtMillis = Long.MIN_VALUE;
+        outRetry.reset();
     }
 
     /** Returns whether each iteration must call {@link #endIteration}. */
@@ -121,7 +123,7 @@ public final class OwnAttendance {
         } else if (reader.isOut()) {
             enterIfCurrent();
         } else {
-            inAtMillis = Long.MIN_VALUE;
+            inRetry.reset();
             boolean lags = duties.service().isFarBehind() && !failures.hasWork() && !leaderMonitor.isSelfElected();
             if (lags && !self.isWitness() && !replica.isAsleep()) {
                 submitOut(REPEAT_TIMEOUTS * options.timing().electionTimeoutMaxMillis());
@@ -131,8 +133,8 @@ public final class OwnAttendance {
 
     private void enterIfCurrent() {
         boolean isCurrent = feed.isExhausted() && feed.knownChosen() + NEAR_SLOTS >= replica.highestReported();
-        if (isCurrent && maySubmit(inAtMillis) && duties.canCatchUp()) {
-            inAtMillis = clock.iterationMillis() + options.retryMillis();
+        if (isCurrent && inRetry.isDue() && duties.canCatchUp()) {
+            inRetry.onSubmitted(options.retryMillis());
             submit(new AttendanceNotice.In(new Attendance.Entrant(self, boot), reader.lastSlot()));
         }
     }
@@ -170,14 +172,10 @@ public final class OwnAttendance {
     }
 
     private void submitOut(long repeatMillis) {
-        if (maySubmit(outAtMillis) && !keepsAllIn) {
-            outAtMillis = clock.iterationMillis() + repeatMillis;
+        if (outRetry.isDue() && !keepsAllIn) {
+            outRetry.onSubmitted(repeatMillis);
             submit(new AttendanceNotice.Out(self.node()));
         }
-    }
-
-    private boolean maySubmit(long dueMillis) {
-        return clock.iterationMillis() >= dueMillis && leaderMonitor.takesCommands();
     }
 
     private void submit(AttendanceNotice notice) {
