@@ -8,7 +8,6 @@ import io.paxos.build.PlantedBug;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,9 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Adds an {@link IndexRun} to the simulated runs of tables. Replay a seed with {@code -Dindexes.seed=N}. */
+/**
+ * Adds an {@link IndexRun} to the simulated runs of tables. Replay a seed with {@code -Dindexes.seed=N}.
+ * Run a part of a long search with {@code -Dindexes.firstSeed=N -Dindexes.seeds=COUNT}.
+ */
 @Tag("simulation")
 class IndexSimulationTest {
+    private static final TableSeeds SEEDS = new TableSeeds("indexes.seed", seed -> new TableRun(seed).withIndexes());
     private static final int PLANTED_SEEDS_MAX = 200;
 
     /** A property reaches the copy of this class that runs with the bug. */
@@ -28,30 +31,17 @@ class IndexSimulationTest {
     void eachIndexEqualsItsTableAndEachMigrationRunsOnceUnderAllFaults() {
         int seeds = Integer.getInteger("indexes.seeds", Effort.of(30, 10_000));
         Long only = Long.getLong("indexes.seed");
-        Map<String, Integer> ends = only == null ? search(1, seeds) : search(only, 1);
+        Map<String, Integer> ends =
+                only == null ? SEEDS.search(Long.getLong("indexes.firstSeed", 1), seeds) : SEEDS.search(only, 1);
         if (only == null) {
             assertTrue(ends.get("Settled") > seeds / 3 && ends.get("IndexedState") > 10 * seeds, ends::toString);
             assertTrue(ends.keySet().containsAll(List.of("DUPLICATE", "INCOMPATIBLE", "NOT_READY")), ends::toString);
         }
     }
 
-    private static Map<String, Integer> search(long first, int seeds) {
-        Map<String, Integer> ends = new TreeMap<>();
-        for (long seed = first; seed < first + seeds; seed++) {
-            TableRun run = new TableRun(seed).withIndexes();
-            try {
-                run.execute();
-            } catch (AssertionError | RuntimeException violation) {
-                throw new AssertionError("-Dindexes.seed=" + seed + ": " + violation.getMessage(), violation);
-            }
-            run.ends.forEach((end, count) -> ends.merge(end, count, Integer::sum));
-        }
-        return ends;
-    }
-
     /** {@link PlantedBug} calls this with the changed class. */
     void searchUntilAViolation() {
-        search(Long.getLong(FIRST_SEED), PLANTED_SEEDS_MAX);
+        SEEDS.search(Long.getLong(FIRST_SEED), PLANTED_SEEDS_MAX);
     }
 
     /** @param firstSeed begins the search. It is the seed that has found the bug, but a later one may do so too */

@@ -8,7 +8,6 @@ import io.paxos.build.PlantedBug;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,16 +15,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the production batching and state of tables in the simulator. Replay a seed with {@code -Dtables.seed=N}. */
+/**
+ * Runs the production batching and state of tables in the simulator. Replay a seed with {@code -Dtables.seed=N}.
+ * Run a part of a long search with {@code -Dtables.firstSeed=N -Dtables.seeds=COUNT}.
+ */
 @Tag("simulation")
 class TableSimulationTest {
+    private static final TableSeeds SEEDS = new TableSeeds("tables.seed", TableRun::new);
     private static final int PLANTED_SEEDS_MAX = 300;
 
     @Test
     void theHistoriesAreStrictlySerializableUnderAllFaults() {
         int seeds = Integer.getInteger("tables.seeds", Effort.of(60, 10_000));
         Long only = Long.getLong("tables.seed");
-        Map<String, Integer> ends = only == null ? search(1, seeds) : search(only, 1);
+        Map<String, Integer> ends =
+                only == null ? SEEDS.search(Long.getLong("tables.firstSeed", 1), seeds) : SEEDS.search(only, 1);
         if (only == null) {
             assertTrue(ends.get("ANSWERED") > 100 * seeds, ends::toString);
             assertTrue(ends.keySet().containsAll(List.of("Unknown", "TimedOut", "Refused", "Full")), ends::toString);
@@ -33,23 +37,9 @@ class TableSimulationTest {
         }
     }
 
-    private static Map<String, Integer> search(long first, int seeds) {
-        Map<String, Integer> ends = new TreeMap<>();
-        for (long seed = first; seed < first + seeds; seed++) {
-            TableRun run = new TableRun(seed);
-            try {
-                run.execute();
-            } catch (AssertionError | RuntimeException violation) {
-                throw new AssertionError("-Dtables.seed=" + seed + ": " + violation.getMessage(), violation);
-            }
-            run.ends.forEach((end, count) -> ends.merge(end, count, Integer::sum));
-        }
-        return ends;
-    }
-
     /** {@link PlantedBug} calls this with the changed class. */
     void searchUntilAViolation() {
-        search(1, PLANTED_SEEDS_MAX);
+        SEEDS.search(1, PLANTED_SEEDS_MAX);
     }
 
     record Trap(String name, String targetClass, String original, String replacement) {
