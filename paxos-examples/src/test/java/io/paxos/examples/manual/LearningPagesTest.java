@@ -15,6 +15,7 @@ import io.paxos.model.SessionId;
 import io.paxos.typed.Codec;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,11 @@ class LearningPagesTest {
 
     @Test
     void readmeSnippetsCompile(@TempDir Path project) throws IOException {
-        SnippetCompiler.compile(readme.codeBlocks("java"), project);
+        List<String> programs = readme.codeBlocks("java");
+        assertEquals(2, programs.size(), "TutorialIT runs two programs of the README");
+        Path first = Files.writeString(project.resolve("First.java"), programs.get(0));
+        SnippetCompiler.compileFiles(List.of(first), SnippetCompiler.CLASS_PATH, project);
+        SnippetCompiler.compile(List.of(programs.get(1)), project);
     }
 
     @Test
@@ -68,7 +73,8 @@ class LearningPagesTest {
 
     @Test
     void theCounterOfTheReadmeHasAtMost15Lines() {
-        String program = String.join("", readme.codeBlocks("java"));
+        String program =
+                String.join("", readme.section("Use it in your application").codeBlocks("java"));
         assertTrue(program.substring(program.indexOf("void main")).lines().count() <= 15);
     }
 

@@ -34,17 +34,20 @@ class ReleasedSamplesIT {
     Path home;
 
     static Stream<Named<String>> counters() {
-        return programs("counter/Counter.java", "README.md");
+        return programs("counter/Counter.java", MarkdownPage.read("README.md").section("Use it in your application"));
     }
 
     static Stream<Named<String>> quotas() {
-        return programs("tables/Quotas.java", "docs/one-log/tables.md");
+        return programs("tables/Quotas.java", MarkdownPage.read("docs/one-log/tables.md"));
     }
 
-    private static Stream<Named<String>> programs(String frozenFile, String page) {
+    private static Stream<Named<String>> programs(String frozenFile, MarkdownPage page) {
         String frozen = MarkdownPage.contentOf(FrozenManualTest.PROJECTS.resolve(frozenFile));
-        String current = MarkdownPage.read(page).codeBlocks("java").get(0);
-        return Stream.of(Named.of(frozenFile, frozen), Named.of(page, current)).limit(frozen.equals(current) ? 1 : 2);
+        String current = page.codeBlocks("java").get(0);
+        return Stream.of(
+                        Named.of(frozenFile, frozen),
+                        Named.of(page.file().getFileName().toString(), current))
+                .limit(frozen.equals(current) ? 1 : 2);
     }
 
     @ParameterizedTest

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the README's sample and all tutorials with real processes. Only Maven and the ports are replaced. */
+/** Follows the README's samples and all tutorials with real processes. Only Maven and the ports are replaced. */
 @Tag("slow")
 class TutorialIT {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");
@@ -33,6 +33,7 @@ class TutorialIT {
     Path project;
 
     private final List<String> sources = new ArrayList<>();
+    private final MarkdownPage readme = MarkdownPage.read("README.md");
     private final String tutorial =
             MarkdownPage.read("docs/one-log/tutorial.md").text();
     private final String withSqlite =
@@ -40,8 +41,21 @@ class TutorialIT {
     private final String onGroups = MarkdownPage.read("docs/groups/tutorial.md").text();
 
     @Test
+    void theFirstProgramOfTheReadmeRunsAsPrinted() throws IOException {
+        MarkdownPage first = readme.section("A first program");
+        Files.writeString(
+                project.resolve("First.java"),
+                withTestPorts(first.codeBlocks("java").getFirst()));
+        Path examples = MarkdownPage.REPOSITORY.resolve("paxos-examples");
+
+        follow(first.text().replace("paxos-examples/", examples + "/"));
+    }
+
+    @Test
     void theCounterOfTheReadmeRunsAsPrinted() throws IOException {
-        follow("```java\n" + MarkdownPage.read("README.md").codeBlocks("java").get(0) + """
+        String counter =
+                readme.section("Use it in your application").codeBlocks("java").getFirst();
+        follow("```java\n" + counter + """
                 ```
                 ```sh
                 export CLASSPATH='target/classes:target/dependency/*'
@@ -73,11 +87,15 @@ class TutorialIT {
         follow(tutorial + withSqlite + onGroups);
     }
 
-    @SuppressWarnings("try") // The ports only have to stay reserved.
-    private void follow(String steps) throws IOException {
-        String page = steps.replaceAll("\\b720(\\d)\\b", "170$1")
+    private static String withTestPorts(String text) {
+        return text.replaceAll("\\b720(\\d)\\b", "170$1")
                 .replaceAll("\\b730(\\d)\\b", "171$1")
                 .replaceAll("\\b800(\\d)\\b", "172$1");
+    }
+
+    @SuppressWarnings("try") // The ports only have to stay reserved.
+    private void follow(String steps) throws IOException {
+        String page = withTestPorts(steps);
         String options = String.join(" ", CurrentServer.SHORT_RUN) + " -Dorg.sqlite.tmpdir=" + project;
         try (Ports.Range ports = Ports.reserve(1700, 30);
                 ShellSession shell = new ShellSession(project, Map.of("JDK_JAVA_OPTIONS", options))) {
