@@ -7,9 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.paxos.CommandTooLargeException;
 import io.paxos.Metric;
 import io.paxos.PaxosNode;
+import io.paxos.internal.tables.runtime.QueueRunner;
 import io.paxos.testing.TestCluster;
 import io.paxos.typed.Codec;
 import java.io.IOException;
@@ -31,6 +36,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /** The contracts of a {@link WorkQueue}, on real nodes. Each test has a queue of its own. */
 @Timeout(120)
@@ -160,6 +166,37 @@ class WorkQueueTest {
             assertEquals(List.of(), on(3).read(rows -> rows.failed(queue, 10)));
             assertEquals(3, keys.size());
         }
+    }
+
+    @Test
+    void eachItemThatIsSetAsideHasOneLineInTheLog() {
+        WorkQueue<Long> queue = numbers.attempts(2).pauses(Duration.ofMillis(1), Duration.ofMillis(1));
+        var log = (Logger) LoggerFactory.getLogger(QueueRunner.class);
+        Level level = log.getLevel();
+        var lines = new ListAppender<ILoggingEvent>();
+        lines.list = new CopyOnWriteArrayList<>();
+        lines.start();
+        log.addAppender(lines);
+        log.setLevel(Level.WARN);
+        on(1).update(rows -> rows.enqueue(queue, "a", 1L, Instant.EPOCH) + rows.enqueue(queue, "b", 2L, Instant.EPOCH));
+        try (var workers = on(2).work(queue, 1, item -> {
+            throw new IOException("no route");
+        })) {
+            awaitEmpty(queue);
+        } finally {
+            log.detachAppender(lines);
+            log.setLevel(level);
+        }
+
+        String start = "the queue " + name + " has set aside the item ";
+        String end = " after attempt 2, until it is retried or cancelled: java.io.IOException: no route";
+        assertEquals(
+                List.of(start + "a" + end, start + "b" + end),
+                lines.list.stream()
+                        .map(ILoggingEvent::getFormattedMessage)
+                        .filter(line -> line.startsWith(start))
+                        .sorted()
+                        .toList());
     }
 
     @Test

@@ -6,12 +6,10 @@ import io.paxos.internal.tables.queue.ItemPlace.Section;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** One update of a node's workers. Immutable, so it can run on any thread, and more than once. */
 public sealed interface QueueStep {
     /** Runs as the function of an update. The result belongs to {@link QueueDispatcher#onEnd}. */
-    @Nullable
     Object run(UpdateAttempt update);
 
     /** Takes those of the chosen items that no other node has taken. */
@@ -72,21 +70,32 @@ public sealed interface QueueStep {
             boolean plans,
             boolean addsNoBytes)
             implements QueueStep {
+        /** Lists the reports whose items this step has set aside. */
+        public record ReportResult(List<ItemReport> setAside) {}
+
         @Override
-        public @Nullable Object run(UpdateAttempt update) {
+        public ReportResult run(UpdateAttempt update) {
+            var result = new ReportResult(new ArrayList<>());
             for (ItemReport report : reports) {
                 LeasedItem claimed = report.claimed;
                 switch (report.kind) {
                     case RUNNING -> queue.renew(update, claimed);
                     case NOT_BEGUN -> queue.release(update, claimed);
                     case SUCCEEDED -> repeatIf(queue.finish(update, claimed.item()), update, claimed);
-                    case FAILED -> repeatIf(queue.fail(update, claimed, afterFailure(report)), update, claimed);
+                    case FAILED -> {
+                        StoredItem moved = afterFailure(report);
+                        boolean hasMoved = queue.fail(update, claimed, moved);
+                        if (hasMoved && moved.place().section() == Section.FAILED) {
+                            result.setAside.add(report);
+                        }
+                        repeatIf(hasMoved, update, claimed);
+                    }
                 }
             }
             if (plans) {
                 queue.plan(update, dayClock.getAsLong());
             }
-            return null;
+            return result;
         }
 
         private void repeatIf(boolean hasChanged, UpdateAttempt update, LeasedItem claimed) {

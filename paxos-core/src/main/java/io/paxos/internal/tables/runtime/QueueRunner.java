@@ -40,7 +40,6 @@ public final class QueueRunner {
 
     private static final Logger LOG = Loggers.of(QueueRunner.class);
     private static final long ORIGIN_NANOS = System.nanoTime();
-    private static final long WARNING_PAUSE_MICROS = 10_000_000;
     private static final long ORDER_AGE_MICROS_MAX = 1_000_000;
     private static final long READY_CHECK_MICROS = 100_000;
 
@@ -48,6 +47,8 @@ public final class QueueRunner {
     private final QueueRows queue;
     private final ItemTask task;
     private final List<Thread> threads = new ArrayList<>();
+    private final WarningAllowance failureWarnings = new WarningAllowance(1);
+    private final WarningAllowance setAsideWarnings = new WarningAllowance(100);
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition pollWakeup = lock.newCondition();
@@ -56,7 +57,6 @@ public final class QueueRunner {
 
     // Guarded by the lock.
     private final QueueDispatcher dispatcher;
-    private long nextWarningMicros = Long.MIN_VALUE;
     private boolean isStopped;
 
     /** Set while the steps throw, such as for a wrong schedule. */
@@ -204,7 +204,21 @@ public final class QueueRunner {
         } else if (end instanceof CallEnd.Returned) {
             problem = null;
         }
+        if (end instanceof CallEnd.Returned(QueueStep.ReportStep.ReportResult result)) {
+            result.setAside().forEach(this::onSetAside);
+        }
         change(() -> dispatcher.onEnd(step, end, steadyMicros()));
+    }
+
+    private void onSetAside(QueueStep.ItemReport report) {
+        if (setAsideWarnings.tryTake(steadyMicros())) {
+            LOG.warn(
+                    "the queue {} has set aside the item {} after attempt {}, until it is retried or cancelled: {}",
+                    queue.keys().name(),
+                    PlainText.oneLine(report.claimed().item().id()),
+                    report.claimed().lease().attempts(),
+                    report.failure());
+        }
     }
 
     // ---- the workers ----
@@ -244,7 +258,7 @@ public final class QueueRunner {
             task.run(claimed);
             return null;
         } catch (Throwable thrown) {
-            if (mayWarn()) {
+            if (failureWarnings.tryTake(steadyMicros())) {
                 LOG.warn(
                         "an item of the queue {} has failed in attempt {}; its id is {}",
                         queue.keys().name(),
@@ -261,17 +275,6 @@ public final class QueueRunner {
             return PlainText.oneLine(thrown.toString());
         } catch (RuntimeException unprintable) {
             return thrown.getClass().getName();
-        }
-    }
-
-    private boolean mayWarn() {
-        lock.lock();
-        try {
-            boolean isDue = steadyMicros() >= nextWarningMicros;
-            nextWarningMicros = isDue ? steadyMicros() + WARNING_PAUSE_MICROS : nextWarningMicros;
-            return isDue;
-        } finally {
-            lock.unlock();
         }
     }
 
