@@ -13,6 +13,7 @@ import io.paxos.internal.tables.catalog.IndexDefinition;
 import io.paxos.internal.tables.catalog.IndexKind;
 import io.paxos.internal.tables.catalog.IndexPart;
 import io.paxos.internal.tables.catalog.SchemaFit;
+import io.paxos.internal.tables.catalog.TextRule;
 import io.paxos.internal.tables.state.TableLimits;
 import java.io.ByteArrayOutputStream;
 import java.time.temporal.Temporal;
@@ -40,7 +41,10 @@ public final class Index<K, V> {
     private final String description;
 
     /** Found at the first use, because the record's class may still be initializing during the declaration. */
-    private volatile @Nullable List<FieldDefaults> defaults;
+    private volatile @Nullable List<ProbedField> probed;
+
+    /** What the constructor does to one field. */
+    private record ProbedField(FieldDefaults defaults, List<TextRule> rules) {}
 
     Index(Table<K, V> table, boolean isUnique, List<String> fields) {
         AllowedRange.require("fields of an index", fields.size(), 1, IndexDefinition.PARTS_MAX);
@@ -75,15 +79,21 @@ public final class Index<K, V> {
         return field;
     }
 
-    private List<FieldDefaults> defaults() {
-        List<FieldDefaults> known = defaults;
+    private List<ProbedField> probed() {
+        List<ProbedField> known = probed;
         if (known == null) {
-            known = IntStream.range(0, fields.size())
-                    .mapToObj(i -> FieldDefaults.of(table.json(), fields.get(i), kinds.get(i)))
-                    .toList();
-            defaults = known;
+            known = IntStream.range(0, fields.size()).mapToObj(this::probe).toList();
+            probed = known;
         }
         return known;
+    }
+
+    private ProbedField probe(int field) {
+        String path = fields.get(field);
+        boolean isText = types.get(field).type().equals(TypeOutline.TEXT);
+        return new ProbedField(
+                FieldDefaults.of(table.json(), path, kinds.get(field)),
+                isText ? TextRule.of(table.json(), path) : List.of());
     }
 
     IndexDefinition definitionIn(SchemaFit schema) {
@@ -93,7 +103,8 @@ public final class Index<K, V> {
                         .mapToObj(i -> new IndexPart(
                                 schema.stepsOf(fields.get(i)),
                                 kinds.get(i),
-                                defaults().get(i)))
+                                probed().get(i).defaults,
+                                probed().get(i).rules))
                         .toList());
     }
 

@@ -14,6 +14,7 @@ import io.paxos.internal.tables.state.CatalogKeys;
 import io.paxos.internal.tables.state.KeySpan;
 import io.paxos.internal.tables.state.RowKeys;
 import io.paxos.internal.tables.state.StoredRow;
+import io.paxos.internal.tables.state.TableLimits;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,8 @@ final class OpenTable<K, V> implements IndexedRows.Refusals {
             throw new TableException(
                     TableException.Reason.INCOMPATIBLE,
                     "the code declares " + fit.declaration + ", but the cluster has " + new String(declaration, UTF_8)
-                            + "; use the old key, or a table with a new name");
+                            + "; use the old key, or a table with a new name. Tables.drop frees this name, and deletes"
+                            + " any rows");
         }
     }
 
@@ -64,6 +66,12 @@ final class OpenTable<K, V> implements IndexedRows.Refusals {
 
     byte[] keyOf(K key) {
         return RowKeys.concat(prefix, table.encodeKey(key));
+    }
+
+    /** Returns null if no row can have so long a key. */
+    byte @Nullable [] findKeyOf(K key) {
+        byte[] encoded = table.keys.encode(key);
+        return encoded.length > TableLimits.KEY_BYTES_MAX ? null : RowKeys.concat(prefix, encoded);
     }
 
     /** @param keepsAllFields whether a row with a field that this code would lose is refused */

@@ -59,13 +59,14 @@ public final class Rows {
     }
 
     /**
-     * Returns the value of a key.
+     * Returns the value of a key. A key that is too long for any row has none.
      *
      * @throws TableException if the row cannot be decoded. In an update, also if this code would lose a field of it
      */
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
         OpenTable<K, V> open = use(table);
-        return find(open, open.keyOf(key));
+        byte[] encoded = open.findKeyOf(key);
+        return encoded == null ? Optional.empty() : find(open, encoded);
     }
 
     private <V> Optional<V> find(OpenTable<?, V> table, byte[] key) {
@@ -84,7 +85,13 @@ public final class Rows {
                         && values.length == index.fields.size()
                         && !Arrays.asList(values).contains(null),
                 "get needs a unique index, and a value for each of its fields; otherwise use scan");
-        return scan(index).prefix(values).limit(1).values().stream().findFirst();
+        Scan<?, V> equal = scan(index);
+        try {
+            equal = equal.prefix(values);
+        } catch (CommandTooLargeException noRowHasThem) {
+            return Optional.empty();
+        }
+        return equal.limit(1).values().stream().findFirst();
     }
 
     /**
@@ -110,6 +117,7 @@ public final class Rows {
                 UnfinishedUnique.requireDecidable(open, index, attempt, new StoredRow(encodedKey, stored));
             }
         }
+        NormalizedTexts.require(open, attempt, encodedKey, stored);
         open.writer(attempt).write(encodedKey, stored);
         return value;
     }
@@ -122,12 +130,12 @@ public final class Rows {
     public <K> boolean delete(Table<K, ?> table, K key) {
         UpdateAttempt attempt = requireUpdate();
         OpenTable<K, ?> open = use(table);
-        byte[] encoded = open.keyOf(key);
-        boolean exists = attempt.get(encoded) != null;
-        if (exists) {
-            open.writer(attempt).write(encoded, null);
+        byte[] encoded = open.findKeyOf(key);
+        if (encoded == null || attempt.get(encoded) == null) {
+            return false;
         }
-        return exists;
+        open.writer(attempt).write(encoded, null);
+        return true;
     }
 
     /** Returns a scan of the whole table in the order of its keys. Its methods narrow it. */

@@ -148,7 +148,7 @@ public final class Scan<K, V> implements Iterable<Map.Entry<K, V>> {
      * @param cursor null or empty for the first page, and then {@link Page#next}. It may come from an untrusted client,
      *     because it can only narrow this scan
      * @param size the maximum number of rows, at least 1
-     * @throws IllegalArgumentException if the cursor is damaged, or belongs to another order or direction
+     * @throws IllegalArgumentException if the cursor is damaged, or belongs to another order, direction or prefix
      */
     public Page<V> page(@Nullable String cursor, int size) {
         return page(cursor, size, Found::value);

@@ -9,6 +9,7 @@ import io.paxos.internal.tables.state.KeySpan;
 import io.paxos.internal.tables.state.RowKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ record ScanRange<K, V>(Table<K, V> table, @Nullable Index<K, V> index, List<@Nul
     }
 
     ScanRange<K, V> prefix(List<@Nullable Object> values) {
-        KeySpan matching = startingWith(index == null ? table.encodePrefix(values) : index.encodePrefix(values));
+        KeySpan matching = startingWith(encode(values));
         return new ScanRange<>(
                 table, index, values, span.atLeast(matching.from()).before(matching.to()));
     }
@@ -67,7 +68,11 @@ record ScanRange<K, V>(Table<K, V> table, @Nullable Index<K, V> index, List<@Nul
         }
         List<@Nullable Object> all = new ArrayList<>(fixed);
         all.addAll(values);
-        return startingWith(index == null ? table.encodePrefix(all) : index.encodePrefix(all));
+        return startingWith(encode(all));
+    }
+
+    private byte[] encode(List<@Nullable Object> values) {
+        return index == null ? table.encodePrefix(values) : index.encodePrefix(values);
     }
 
     private static KeySpan startingWith(byte[] position) {
@@ -90,8 +95,9 @@ record ScanRange<K, V>(Table<K, V> table, @Nullable Index<K, V> index, List<@Nul
                 key, index == null ? RowKeys.PREFIX_BYTES : CatalogKeys.INDEX_PREFIX_BYTES, key.length);
     }
 
-    /** Names the order for the checksum of a cursor. */
+    /** Names the order and the prefix for the checksum of a cursor. A bound may follow the clock, so it is omitted. */
     String order() {
-        return index == null ? table.name() : index.toString();
+        String name = index == null ? table.name() : index.toString();
+        return fixed.isEmpty() ? name : name + " at " + HexFormat.of().formatHex(encode(fixed));
     }
 }

@@ -34,6 +34,9 @@ final class TableFit {
     /** The declared indexes that the catalog lacks. */
     final List<IndexDefinition> missing;
 
+    /** The indexes of other builds that normalize a text. This build's constructor may not do so. */
+    final List<IndexDefinition> normalizedByOthers;
+
     /** The background work that this table needs. */
     final List<TableJob> jobs = new ArrayList<>();
 
@@ -68,6 +71,11 @@ final class TableFit {
         this.missing = definitions.values().stream()
                 .filter(definition -> planned.indexOf(definition).isEmpty() && !planned.isSuperseded(definition))
                 .distinct()
+                .toList();
+        this.normalizedByOthers = stored.indexes().stream()
+                .filter(StoredIndex::isMaintained)
+                .map(StoredIndex::definition)
+                .filter(definition -> definition.hasTextRules() && !definitions.containsValue(definition))
                 .toList();
         this.endsRollback = planned.row().countConversions() > stored.row().countConversions()
                 && (!planned.indexes().equals(stored.indexes())

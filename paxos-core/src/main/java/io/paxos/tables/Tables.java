@@ -263,7 +263,10 @@ public final class Tables {
      * Gives a table a new name at once. The former name keeps working, for old code and for a rollback. Any node may
      * make this call at each start, before it uses the new name.
      *
-     * @return false if the table does not exist, or is already renamed
+     * <p>The names also stand for one table if that has had no write yet. After a {@link #drop}, the same call does
+     * nothing, because other tables may have taken the names.
+     *
+     * @return false if the table has had no write, or is already renamed
      * @throws IllegalArgumentException if another table has the new name
      */
     public boolean rename(String table, String newName) {

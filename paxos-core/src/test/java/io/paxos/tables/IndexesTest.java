@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.paxos.CommandTooLargeException;
+import io.paxos.internal.tables.codec.PageCursor;
 import io.paxos.internal.tables.state.CatalogKeys;
 import io.paxos.testing.TestCluster;
 import io.paxos.typed.Codec;
@@ -349,15 +350,32 @@ class IndexesTest {
 
         assertEquals(List.of(order(7), order(5)), first.items());
         assertEquals(new Page<>(List.of(order(3), order(1)), null), second);
+        String forged = on(1).read(rows -> PageCursor.encode(
+                ScanRange.whole(orders, byStatus).prefix(List.of(Status.PAID)).order() + " upwards", new byte[1]));
         assertEquals(
                 List.of(Map.entry(1, order(1))),
-                on(3).read(rows -> paid.apply(rows).pageWithKeys(ofOthers, 1)).items());
+                on(3).read(rows -> paid.apply(rows).pageWithKeys(forged, 1)).items());
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> on(3).read(rows -> paid.apply(rows).page(ofOthers, 1)));
         assertThrows(
                 IllegalArgumentException.class,
                 () -> on(1).read(rows -> paid.apply(rows).page(first.next(), 1)));
         assertThrows(
                 IllegalArgumentException.class,
                 () -> on(1).read(rows -> rows.scan(orders).page(ofOthers, 1)));
+    }
+
+    @Test
+    void aTextThatIsTooLongForAnyRowFindsNothing() {
+        Table<String, Order> orders = Table.of(name, String.class, Order.class);
+        Index<String, Order> byEmail = orders.unique("email");
+        String text = "x".repeat(1_024);
+        on(1).update(rows -> rows.put(orders, "a", order(0)));
+
+        assertEquals(Optional.empty(), on(1).read(rows -> rows.get(orders, text)));
+        assertEquals(Optional.empty(), on(1).update(rows -> rows.get(byEmail, text)));
+        assertFalse(on(1).<Boolean>update(rows -> rows.delete(orders, text)));
     }
 
     @Test

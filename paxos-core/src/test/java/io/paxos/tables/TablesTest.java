@@ -268,7 +268,7 @@ class TablesTest {
         Table<Integer, byte[]> blobs = Table.of(name + " blobs", Integer.class, Codec.BYTES);
         Map<String, Function<Rows, Object>> functions = Map.of(
                 "a key of " + name + " has 1025 bytes, but the limit is 1024",
-                rows -> rows.get(numbers, "k".repeat(1_024)),
+                rows -> rows.put(numbers, "k".repeat(1_024), 0L),
                 "has 262145 bytes, but the limit is 262144",
                 rows -> rows.put(blobs, 0, new byte[262_145]),
                 "at most 10000 rows",

@@ -15,31 +15,54 @@ public final class CatalogChanges {
     private CatalogChanges() {}
 
     /**
-     * Gives a table a further name, and returns whether that has changed anything. No row moves.
+     * Lets two names stand for one table, also if it has had no write. No row moves. Two names are joined only once,
+     * because other tables may take them after a drop.
      *
+     * @return whether a table that exists has got the new name
      * @throws IllegalArgumentException if another table has the new name
      */
     public static boolean rename(UpdateAttempt update, String name, String newName) {
         CatalogRow source = CatalogRow.read(update, RowKeys.prefixOf(name));
+        CatalogRow target = CatalogRow.read(update, RowKeys.prefixOf(newName));
         Catalog catalog = source.decode(name);
-        if (!exists(update, source) || catalog.isDropping()) {
+        boolean exists = exists(update, source);
+        if (catalog.isDropping() || name.equals(newName)) {
             return false;
         }
-        if (!catalog.names().contains(newName)) {
-            checkArgument(
-                    !exists(update, CatalogRow.read(update, RowKeys.prefixOf(newName))),
-                    "cannot rename " + name + ", because the table " + newName
-                            + " exists; choose another name, or drop that table, which deletes its rows");
-            CatalogRow.write(update, newName, Catalog.empty(catalog.names().getFirst()));
-        } else if (!catalog.name().equals(name) || name.equals(newName)) {
+        if (catalog.names().contains(newName)) {
+            if (!catalog.name().equals(name)) {
+                return false;
+            }
+            CatalogRow.write(update, catalog.renamedTo(newName));
+            return exists;
+        }
+        byte[] mark = CatalogKeys.renameOf(name, newName);
+        if (update.get(mark) != null) {
             return false;
         }
-        CatalogRow.write(update, catalog.renamedTo(newName));
-        return true;
+        Catalog other = target.decode(newName);
+        boolean otherExists = exists(update, target);
+        checkArgument(
+                !(exists && otherExists) && !other.isDropping() && other.name().equals(newName),
+                "cannot rename " + name + ", because the table " + newName
+                        + " exists; choose another name, or drop that table, which deletes its rows");
+        update.put(mark, new byte[1]);
+        join(update, otherExists ? other : catalog, otherExists ? catalog : other, newName);
+        return exists;
+    }
+
+    /** Passes all names of a table that has had no write to another table. */
+    private static void join(UpdateAttempt update, Catalog kept, Catalog unwritten, String newName) {
+        Catalog joined = kept;
+        for (String each : unwritten.names()) {
+            CatalogRow.write(update, each, Catalog.empty(kept.names().getFirst()));
+            joined = joined.renamedTo(each);
+        }
+        CatalogRow.write(update, joined.renamedTo(newName));
     }
 
     /**
-     * Closes a table for all functions, and returns whether this call has done so. {@link #clean} then deletes it.
+     * Closes a table for all functions, and returns whether it has existed. {@link #clean} then deletes it.
      * A label is used up even if the table does not exist, because the name may later belong to a live table.
      *
      * @throws IllegalArgumentException if this is only a former name
@@ -52,7 +75,8 @@ public final class CatalogChanges {
         update.put(mark, new byte[1]);
         CatalogRow row = CatalogRow.read(update, RowKeys.prefixOf(name));
         Catalog catalog = row.decode(name);
-        if (!exists(update, row) || catalog.isDropping()) {
+        boolean exists = exists(update, row);
+        if ((!exists && catalog.names().size() == 1) || catalog.isDropping()) {
             return false;
         }
         checkArgument(
@@ -60,7 +84,7 @@ public final class CatalogChanges {
                 name + " is a former name of the table " + catalog.name()
                         + ", and dropping it would delete those rows");
         CatalogRow.write(update, catalog.dropping());
-        return true;
+        return exists;
     }
 
     private static boolean exists(UpdateAttempt update, CatalogRow row) {

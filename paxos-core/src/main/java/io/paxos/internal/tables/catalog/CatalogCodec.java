@@ -69,6 +69,7 @@ public final class CatalogCodec {
             out.writeUTF(part.kind().name());
             out.writeUTF(part.defaults().ifMissing());
             out.writeUTF(part.defaults().ifNull());
+            writeAll(out, part.rules(), rule -> out.writeUTF(rule.name()));
         });
     }
 
@@ -121,7 +122,8 @@ public final class CatalogCodec {
         return new IndexPart(
                 readAll(in, () -> new FieldStep(in.readUTF(), in.readUnsignedShort())),
                 IndexKind.valueOf(in.readUTF()),
-                new FieldDefaults(in.readUTF(), in.readUTF()));
+                new FieldDefaults(in.readUTF(), in.readUTF()),
+                readAll(in, () -> TextRule.valueOf(in.readUTF())));
     }
 
     private static <T> List<T> readAll(DataInputStream in, ItemReader<T> reader) throws IOException {

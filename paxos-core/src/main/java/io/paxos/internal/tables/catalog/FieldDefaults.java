@@ -31,8 +31,8 @@ public record FieldDefaults(String ifMissing, String ifNull) {
     /** Decodes some made-up rows. If the record refuses them all, it seems to have no default. */
     public static FieldDefaults of(TableJson<?> json, String path, IndexKind kind) {
         boolean isPrimitive = json.outline().find(path).orElseThrow().isPrimitive();
-        Set<String> missing = probe(json, path, false);
-        Set<String> nulls = isPrimitive ? Set.of() : probe(json, path, true);
+        Set<String> missing = probe(json, path, null);
+        Set<String> nulls = isPrimitive ? Set.of() : probe(json, path, NULL);
         String zero = kind == IndexKind.BOOLEAN ? "false" : "0";
         return new FieldDefaults(defaultOf(missing, kind, isPrimitive ? zero : NULL), defaultOf(nulls, kind, NULL));
     }
@@ -55,11 +55,12 @@ public record FieldDefaults(String ifMissing, String ifNull) {
         return values.size() == 1 && !isTime ? values.stream().findFirst() : Optional.empty();
     }
 
-    private static <V> Set<String> probe(TableJson<V> json, String path, boolean isNull) {
+    /** Returns the JSON that the record reads in a field that has the given JSON. Null omits the field. */
+    static <V> Set<String> probe(TableJson<V> json, String path, @Nullable String given) {
         Set<String> values = new TreeSet<>();
         for (int variant : List.of(0, 0, 1, 1, 2, 2)) {
             try {
-                byte[] row = (objectOf(json.outline(), path, isNull, variant) + "\n").getBytes(UTF_8);
+                byte[] row = (objectOf(json.outline(), path, given, variant) + "\n").getBytes(UTF_8);
                 JsonSlice read = JsonSlice.of(json.encode(json.decode(row), () -> true));
                 values.add(valueAt(read, path));
             } catch (RuntimeException | AssertionError _) {
@@ -70,14 +71,14 @@ public record FieldDefaults(String ifMissing, String ifNull) {
     }
 
     /** The variant 0 has only the objects on the path. The others also have values in their other fields. */
-    private static String objectOf(TypeOutline type, String path, boolean isNull, int variant) {
+    private static String objectOf(TypeOutline type, String path, @Nullable String given, int variant) {
         Map<String, JsonSlice> members = new LinkedHashMap<>();
         for (TypeOutline.NamedField field : type.fields()) {
             String value;
             if (path.equals(field.name())) {
-                value = isNull ? NULL : null;
+                value = given;
             } else if (path.startsWith(field.name() + ".")) {
-                value = objectOf(field.outline(), path.substring(field.name().length() + 1), isNull, variant);
+                value = objectOf(field.outline(), path.substring(field.name().length() + 1), given, variant);
             } else {
                 value = variant == 0 ? null : sampleOf(field.outline(), variant);
             }
@@ -91,7 +92,7 @@ public record FieldDefaults(String ifMissing, String ifNull) {
     private static @Nullable String sampleOf(TypeOutline type, int variant) {
         List<String> constants = type.constants();
         return switch (type.type()) {
-            case TypeOutline.OBJECT -> objectOf(type, "", false, variant);
+            case TypeOutline.OBJECT -> objectOf(type, "", null, variant);
             case TypeOutline.TEXT -> variant == 1 ? "\"a@a.example\"" : "\"bb@b.example\"";
             case TypeOutline.ENUM ->
                 constants.isEmpty() ? null : '"' + (variant == 1 ? constants.getFirst() : constants.getLast()) + '"';

@@ -64,13 +64,26 @@ public record IndexDefinition(boolean isUnique, List<IndexPart> parts) {
                     new IndexPart(
                             part.path(),
                             part.kind(),
-                            part.defaults().agreedWith(other.parts.get(i).defaults())));
+                            part.defaults().agreedWith(other.parts.get(i).defaults()),
+                            part.rules()));
         }
         return new IndexDefinition(isUnique, agreed);
     }
 
     public boolean hasConvertedField() {
         return parts.stream().flatMap(part -> part.path().stream()).anyMatch(step -> step.form() > 0);
+    }
+
+    public boolean hasTextRules() {
+        return parts.stream().anyMatch(part -> !part.rules().isEmpty());
+    }
+
+    /** Returns a rule that a text of the row breaks. The index must be able to hold the row. */
+    public Optional<TextRule> findBrokenRule(byte[] row) {
+        Map<String, JsonSlice> members = JsonSlice.of(row).members();
+        return parts.stream()
+                .flatMap(part -> part.findBrokenRule(members).stream())
+                .findFirst();
     }
 
     /** Returns the values of a stored row, unless the index cannot hold them. */

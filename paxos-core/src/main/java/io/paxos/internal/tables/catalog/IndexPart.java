@@ -6,10 +6,15 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import io.paxos.internal.json.JsonSlice;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One field of an index. */
-public record IndexPart(List<FieldStep> path, IndexKind kind, FieldDefaults defaults) {
+/**
+ * One field of an index.
+ *
+ * @param rules how the builds that declare the index normalize a text
+ */
+public record IndexPart(List<FieldStep> path, IndexKind kind, FieldDefaults defaults, List<TextRule> rules) {
     public IndexPart {
         checkArgument(!path.isEmpty(), "a field of an index needs a path");
     }
@@ -26,6 +31,14 @@ public record IndexPart(List<FieldStep> path, IndexKind kind, FieldDefaults defa
         Map<String, JsonSlice> parent = parentIn(row);
         JsonSlice value = parent == null ? null : path.getLast().valueIn(parent);
         return value != null && !value.isNull();
+    }
+
+    /** Returns a rule that the row's own text breaks. */
+    Optional<TextRule> findBrokenRule(Map<String, JsonSlice> row) {
+        JsonSlice value = isSetIn(row) ? valueIn(row) : null;
+        return rules.stream()
+                .filter(rule -> value != null && !rule.holdsFor(value.content()))
+                .findFirst();
     }
 
     private @Nullable Map<String, JsonSlice> parentIn(Map<String, JsonSlice> row) {

@@ -20,7 +20,7 @@ public final class PageCursor {
 
     private PageCursor() {}
 
-    /** Returns the text for a position. The order names the table or index, and the direction of the scan. */
+    /** Returns the text for a position. The order names the table or index, the prefix and the direction. */
     public static String encode(String order, byte[] position) {
         var checksum = new CRC32C();
         checksum.update(order.getBytes(UTF_8));

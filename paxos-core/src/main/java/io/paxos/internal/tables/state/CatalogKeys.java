@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   4 · table                              the catalog; it is never deleted
  *   4 · hash of a table and a label        marks a drop that has begun; it is never deleted
+ *   4 · hash of two names                  marks a rename; it is never deleted
  *   5 · table · index · values · key       the entry of a row in an index
  *   6 · table · 0 · index                  the progress of an index that is being built
  *   6 · table · 1 · name                   the progress of a migration
@@ -24,6 +25,9 @@ public final class CatalogKeys {
     private static final byte CATALOGS = 4;
     private static final byte ENTRIES = 5;
     private static final byte PROGRESS = 6;
+
+    private static final byte DROP = (byte) 254;
+    private static final byte RENAME = (byte) 253;
 
     /** The length of the space, the table and the index. */
     public static final int INDEX_PREFIX_BYTES = RowKeys.PREFIX_BYTES + 1;
@@ -40,10 +44,18 @@ public final class CatalogKeys {
         return inSpace(CATALOGS, table);
     }
 
-    /** No UTF-8 contains the byte 254, so no table has this key. Like a catalog, it passes a full quota. */
     public static byte[] dropOf(String table, String label) {
-        byte[] drop = RowKeys.concat(RowKeys.prefixOf(table), label.getBytes(UTF_8));
-        return inSpace(CATALOGS, RowKeys.concat(new byte[1], Sha256.of(RowKeys.concat(new byte[] {-2}, drop))));
+        return markOf(DROP, table, label);
+    }
+
+    public static byte[] renameOf(String table, String newName) {
+        return markOf(RENAME, table, newName);
+    }
+
+    /** No UTF-8 contains the byte of a kind, so no table has this key. Like a catalog, it passes a full quota. */
+    private static byte[] markOf(byte kind, String table, String text) {
+        byte[] subject = RowKeys.concat(RowKeys.prefixOf(table), text.getBytes(UTF_8));
+        return inSpace(CATALOGS, RowKeys.concat(new byte[1], Sha256.of(RowKeys.concat(new byte[] {kind}, subject))));
     }
 
     /** Returns the bytes with which the entries of all indexes of a table begin. */

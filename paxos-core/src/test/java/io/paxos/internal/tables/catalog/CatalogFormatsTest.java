@@ -4,12 +4,15 @@ package io.paxos.internal.tables.catalog;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.paxos.build.GoldenFile;
 import io.paxos.internal.json.JsonSlice;
 import io.paxos.internal.json.TableJson;
+import io.paxos.internal.tables.state.CatalogKeys;
+import io.paxos.internal.tables.state.RowKeys;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -52,9 +55,13 @@ final class CatalogFormatsTest {
     private static final IndexDefinition INDEX = new IndexDefinition(
             true,
             List.of(
-                    new IndexPart(FIT.stepsOf("address.zip"), IndexKind.TEXT, FieldDefaults.NONE),
-                    new IndexPart(FIT.stepsOf("due"), IndexKind.INSTANT, FieldDefaults.NONE),
-                    new IndexPart(FIT.stepsOf("count"), IndexKind.NUMBER, new FieldDefaults("0", "null"))));
+                    new IndexPart(
+                            FIT.stepsOf("address.zip"),
+                            IndexKind.TEXT,
+                            FieldDefaults.NONE,
+                            List.of(TextRule.LOWER_CASE, TextRule.STRIPPED)),
+                    new IndexPart(FIT.stepsOf("due"), IndexKind.INSTANT, FieldDefaults.NONE, List.of()),
+                    new IndexPart(FIT.stepsOf("count"), IndexKind.NUMBER, new FieldDefaults("0", "null"), List.of())));
 
     private static final String ROW = "{\"due@2\":\"1970-01-01T00:00:01Z\",\"former\":[{\"code\":\"\\u0041\\\"\"}],"
             + "\"address\":{\"zip\":\"a\"}}\n";
@@ -67,6 +74,14 @@ final class CatalogFormatsTest {
         assertEquals(GoldenFile.print(sample), GoldenFile.print(CatalogCodec.encode(catalog)));
         assertEquals(catalog, CatalogCodec.decode(sample));
         assertEquals("the unique index of sales on address.zip, due, count", catalog.describe(INDEX));
+    }
+
+    @Test
+    void theMarksOfADropAndOfARenameNeverChange() throws IOException {
+        byte[] marks =
+                RowKeys.concat(CatalogKeys.dropOf("trials", "2027-03"), CatalogKeys.renameOf("stock", "inventory"));
+
+        assertEquals(GoldenFile.print(GoldenFile.read("tables", "marks.hex")), GoldenFile.print(marks));
     }
 
     @Test
@@ -154,6 +169,7 @@ final class CatalogFormatsTest {
     @FuzzTest(maxDuration = "1m")
     void aRowIsIndexedAndTranslatedOrRefused(byte[] row) {
         Optional<IndexDefinition.Values> values = INDEX.findValues(row);
+        values.ifPresent(_ -> INDEX.findBrokenRule(row).ifPresent(rule -> assertNotEquals(TextRule.UPPER_CASE, rule)));
         byte[] rewritten;
         try {
             JsonSlice object = JsonSlice.of(row);
