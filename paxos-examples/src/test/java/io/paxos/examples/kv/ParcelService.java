@@ -49,6 +49,8 @@ final class ParcelService {
     private static final Table<String, Parcel> PARCELS = Table.of("parcels", String.class, Parcel.class);
     private static final Parcel FIRST = new Parcel(0, Status.IN_TRANSIT, Month.MARCH, LocalDate.of(2027, 3, 1), null);
 
+    private static final ParcelLoad LOAD = new ParcelLoad();
+
     private ParcelService() {}
 
     public static void main(String[] args) throws IOException {
@@ -74,8 +76,14 @@ final class ParcelService {
         }
     }
 
-    /** A line that begins with "request" is the id of a request, whose first run draws the answer. */
+    /**
+     * The line "audit" goes to the {@link ParcelLoad}. A line that begins with "request" is the id of a request, whose
+     * first run draws the answer.
+     */
     static String answer(Tables tables, String line) {
+        if (line.equals("audit")) {
+            return LOAD.audit(tables);
+        }
         return line.startsWith("request")
                 ? tables.updateOnce(
                         line, "", String.class, rows -> UUID.randomUUID().toString())

@@ -31,6 +31,7 @@ class TablesUpgradeIT {
             "n1=127.0.0.1:%s,n2=127.0.0.1:%s,n3=127.0.0.1:%s".formatted(Ports.free(), Ports.free(), Ports.free());
     private final Process[] processes = new Process[3];
     private int count;
+    private long auditedTotal;
 
     @TempDir
     Path root;
@@ -74,6 +75,44 @@ class TablesUpgradeIT {
         assertEquals(early, ask(1, "request 1"));
         assertEquals(ask(0, "request 2"), ask(2, "request 2"));
         assertEquals(mail + ": your parcel has arrived", ask(1, "send"));
+    }
+
+    @Test
+    void noUpdateIsLostUnderLoadWhileEachStepKillsAMember() throws Exception {
+        String released = releasedClassPath();
+        for (int i = 0; i < 3; i++) {
+            start(i, released);
+        }
+        auditEachMember();
+
+        killAndStart(0, CURRENT);
+        killAndStart(0, released);
+        for (int i = 0; i < 3; i++) {
+            killAndStart(i, CURRENT);
+        }
+        String answer;
+        do {
+            answer = ask(0, "9f2c");
+        } while (answer.contains(TOO_EARLY));
+        assertTrue(answer.endsWith("secret=9f2c]"), answer);
+        auditEachMember();
+    }
+
+    private void killAndStart(int index, String classPath) throws IOException, InterruptedException {
+        processes[index].destroyForcibly().waitFor();
+        processes[index] = null;
+        start(index, classPath);
+        auditEachMember();
+    }
+
+    private void auditEachMember() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            String answer = ask(i, "audit");
+            assertTrue(answer.startsWith(ParcelLoad.BALANCES), answer);
+            long total = Long.parseLong(answer.substring(ParcelLoad.BALANCES.length()));
+            assertTrue(total > auditedTotal, answer + ", after " + auditedTotal);
+            auditedTotal = total;
+        }
     }
 
     /** The released server has no tables. They run with Jackson 3, but their compilation needs both versions. */
