@@ -86,7 +86,7 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void everyFileUsesTheClassArchiveThatTheImageCreates() throws IOException {
+    void onlyTheImageAndItsManifestUseTheClassArchiveThatItCreates() throws IOException {
         String creation = ClassArchive.creation();
         assertTrue(creation.contains("-XX:ArchiveClassesAtExit=" + ClassArchive.FILE + " "), creation);
         List<String> server =
@@ -99,7 +99,9 @@ class DeploymentFilesTest {
 
         String use = "-XX:SharedArchiveFile=" + ClassArchive.FILE;
         assertTrue(new Manifest().command().contains(use));
-        assertTrue(Files.readString(UNIT).contains(use + " "));
+        assertFalse(
+                Files.readString(UNIT).contains("SharedArchiveFile"),
+                "no step of the unit creates an archive, and a missing one turns class data sharing off");
         assertTrue(Files.readString(Path.of("../docs/Dockerfile")).contains('"' + use + '"'));
     }
 
