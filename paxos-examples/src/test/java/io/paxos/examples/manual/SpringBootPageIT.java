@@ -90,6 +90,7 @@ class SpringBootPageIT {
                 public static void main(String[] args) throws Exception {
                     prepare(new ShopTest()).aChangeIsVisible();
                     prepare(new WebTest()).theReplyIsJson();
+                    prepare(new quotas.QuotasTest()).aRepeatedRequestTakesNothing();
                     prepare(new FailingNodeTest()).theJvmOutlivesTheNode();
                     System.exit(0);
                 }
