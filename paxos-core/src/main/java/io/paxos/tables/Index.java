@@ -35,7 +35,7 @@ public final class Index<K, V> {
     final Table<K, V> table;
     final List<String> fields;
 
-    private final boolean isUnique;
+    final boolean isUnique;
     private final List<TypeOutline> types;
     private final List<IndexKind> kinds;
     private final String description;

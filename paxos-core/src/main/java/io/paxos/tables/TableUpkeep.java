@@ -44,8 +44,8 @@ final class TableUpkeep {
     }
 
     private void run(TableJob job) {
-        PagedRuns.run(start -> {
-            Index<?, ?> index = job.index();
+        Index<?, ?> index = job.index();
+        PagedRuns.run(index != null && index.isUnique ? PagedRuns.UNIQUE_ROWS_MAX : PagedRuns.ROWS_MAX, start -> {
             if (index == null || !tables.runtime().isNearlyFull()) {
                 return tables.update(rows -> job.page().apply(rows, start));
             }

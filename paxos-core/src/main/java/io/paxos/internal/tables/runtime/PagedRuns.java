@@ -15,7 +15,10 @@ import java.util.function.Function;
 /** Runs the pages of a long job one after the other, on the calling thread. */
 public final class PagedRuns {
     /** The other updates of the node wait for a page, so it is small. */
-    public static final int ROWS_MAX = 50;
+    public static final int ROWS_MAX = 20;
+
+    /** Inserts wait for the whole building of a unique index, so its speed matters more. */
+    public static final int UNIQUE_ROWS_MAX = 50;
 
     private static final int FAILURES_MAX = 10;
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -26,11 +29,12 @@ public final class PagedRuns {
      * Returns when the job is done. It repeats a page after a transient failure, also after an unknown outcome, because
      * each page begins at the stored progress. While another node moves that progress, this one only observes it.
      *
+     * @param pageRowsMax {@link #ROWS_MAX} or {@link #UNIQUE_ROWS_MAX}
      * @param page commits one page
      */
-    public static void run(Function<PageStart, PageEnd> page) {
+    public static void run(int pageRowsMax, Function<PageStart, PageEnd> page) {
         byte[] expected = null;
-        int rowsMax = ROWS_MAX;
+        int rowsMax = pageRowsMax;
         int failures = 0;
         while (true) {
             try {
@@ -39,7 +43,7 @@ public final class PagedRuns {
                     return;
                 }
                 expected = end.progress();
-                rowsMax = Math.min(ROWS_MAX, rowsMax + 1);
+                rowsMax = Math.min(pageRowsMax, rowsMax + 1);
                 failures = 0;
                 if (end.kind() == PageEnd.Kind.YIELDED) {
                     pause();
