@@ -2,16 +2,9 @@
 package io.paxos.transport.netty;
 
 import io.paxos.InvalidCommandException;
-import io.paxos.PaxosNode;
-import io.paxos.transport.netty.client.NettyClientEndpoint;
 import io.paxos.transport.netty.client.PaxosClient;
-import io.paxos.typed.Codec;
-import io.paxos.typed.Codecs;
-import io.paxos.typed.Transition;
-import io.paxos.typed.ValueMachine;
 import java.io.File;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,17 +20,20 @@ import java.util.stream.IntStream;
  * Measures what commands that throw cost while a member is absent. Three members run in processes with the defaults, on
  * the ports from 7201 and 7301. A remote client sends the commands. Arguments: {@code NEW_DIR ROUNDS [OTHER_JAR]}.
  *
- * <p>With the server jar of another build, it compares only the catch-up of a returning member.
+ * <p>With the server jar of another build, it compares only the catch-up of a returning member. The members of both
+ * builds then run from their source.
  */
 public final class MinorityBenchmark implements AutoCloseable {
 
-    private static final Codecs<Long, Long, Long, Long> NUMBERS = Codecs.of(Codec.LONG, Codec.LONG);
     private static final String CLASS_PATH = System.getProperty("java.class.path");
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    private static final Path MEMBER_SOURCE = Path.of(
+            System.getProperty("repository.root", "."),
+            "paxos-transport-netty/src/test/java/io/paxos/transport/netty/MinorityMember.java");
     private static final int IN_FLIGHT = 1_000;
 
     private final Path directory;
     private final String classPath;
+    private final String program;
     private final Process[] members = new Process[4];
     private final PaxosClient client;
     private final Semaphore permits = new Semaphore(IN_FLIGHT);
@@ -45,43 +41,10 @@ public final class MinorityBenchmark implements AutoCloseable {
     private final AtomicLong badUnanswered = new AtomicLong();
     private final AtomicLong longestNanos = new AtomicLong();
 
-    /** One member. It prints a line when it is ready, and closes when its input ends. */
-    public static final class Member {
-        private Member() {}
-
-        public static void main(String[] arguments) throws IOException {
-            int number = Integer.parseInt(arguments[1]);
-            long beganNanos = System.nanoTime();
-            PrintStream toParent = System.out;
-            System.setOut(System.err); // The parent reads one line, so the log would fill the pipe.
-            try (var node = PaxosNode.builder()
-                            .cluster("minority")
-                            .node("n" + number)
-                            .voters("n1", "n2", "n3")
-                            .directory(Path.of(arguments[0], "n" + number))
-                            .autoJoin(true)
-                            .transport(NettyTransport.builder()
-                                    .peers("n1=127.0.0.1:7201,n2=127.0.0.1:7202,n3=127.0.0.1:7203")
-                                    .build())
-                            .stateMachine(ValueMachine.of(
-                                    NUMBERS,
-                                    0L,
-                                    Codec.LONG,
-                                    (total, divisor) -> new Transition<>(total + 1 / divisor, total)))
-                            .start();
-                    var _ = NettyClientEndpoint.on("127.0.0.1", 7300 + number)
-                            .gateway(node.clients())
-                            .start()) {
-                node.awaitReady(START_TIMEOUT);
-                toParent.println((System.nanoTime() - beganNanos) / 1_000_000);
-                var _ = System.in.readAllBytes();
-            }
-        }
-    }
-
-    private MinorityBenchmark(Path parent, String classPath) throws IOException {
+    private MinorityBenchmark(Path parent, String classPath, String program) throws IOException {
         this.directory = Files.createTempDirectory(parent, "minority");
         this.classPath = classPath;
+        this.program = program;
         for (int number = 1; number <= 3; number++) {
             start(number);
         }
@@ -99,14 +62,14 @@ public final class MinorityBenchmark implements AutoCloseable {
         if (arguments.length > 2) {
             for (int round = 1; round <= rounds; round++) {
                 for (String first : List.of("", arguments[2] + File.pathSeparator)) {
-                    try (var cluster = new MinorityBenchmark(parent, first + CLASS_PATH)) {
+                    try (var cluster = new MinorityBenchmark(parent, first + CLASS_PATH, MEMBER_SOURCE.toString())) {
                         cluster.catchUp(first.isEmpty() ? "this build" : "other build");
                     }
                 }
             }
             return;
         }
-        try (var cluster = new MinorityBenchmark(parent, CLASS_PATH)) {
+        try (var cluster = new MinorityBenchmark(parent, CLASS_PATH, MinorityMember.class.getName())) {
             cluster.underLoad("warm-up", 25, () -> Thread.sleep(10_000));
             cluster.underLoad("25 throwing and 200 good per second", 25, () -> Thread.sleep(20_000));
             for (int round = 1; round <= rounds; round++) {
@@ -162,7 +125,7 @@ public final class MinorityBenchmark implements AutoCloseable {
     private void send(long divisor) {
         permits.acquireUninterruptibly();
         long beganNanos = System.nanoTime();
-        var _ = NUMBERS.on(client).submit(divisor).whenComplete((_, failure) -> {
+        var _ = MinorityMember.NUMBERS.on(client).submit(divisor).whenComplete((_, failure) -> {
             if (divisor != 0) {
                 goodFailed.addAndGet(failure == null ? 0 : 1);
                 longestNanos.accumulateAndGet(System.nanoTime() - beganNanos, Math::max);
@@ -195,13 +158,7 @@ public final class MinorityBenchmark implements AutoCloseable {
     private void start(int number) throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         members[number] = new ProcessBuilder(
-                        java,
-                        "-Xmx512m",
-                        "-cp",
-                        classPath,
-                        Member.class.getName(),
-                        directory.toString(),
-                        String.valueOf(number))
+                        java, "-Xmx512m", "-cp", classPath, program, directory.toString(), String.valueOf(number))
                 .redirectError(ProcessBuilder.Redirect.appendTo(
                         directory.resolve("n" + number + ".log").toFile()))
                 .start();
