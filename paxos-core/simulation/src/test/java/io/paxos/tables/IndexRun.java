@@ -163,6 +163,9 @@ final class IndexRun {
             if (end instanceof CallEnd.Threw(Throwable thrown)) {
                 if (thrown instanceof TableException refused) {
                     run.ends.merge(refused.reason().name(), 1, Integer::sum);
+                    if (refused.awaited != null && !run.hasFaults()) { // A blocking update would run this job.
+                        start(tables, refused.awaited);
+                    }
                 } else if (!(thrown instanceof CommandTooLargeException)) {
                     run.cluster.reportViolation("Indexes", "the log has confirmed the reads of " + thrown);
                 }
