@@ -48,6 +48,7 @@ public final class UpdateAttempt implements RowSource {
     private boolean seesOwnBatch;
     private boolean isDetached;
     private boolean isClosed;
+    private boolean waivesTurn;
     private long rows;
     private long writtenBytes;
 
@@ -98,7 +99,7 @@ public final class UpdateAttempt implements RowSource {
         capture = null;
         result = end;
         record = new UpdateRecord(
-                call.losses >= UpdateBatcher.LOSSES_WITHOUT_TURN,
+                !waivesTurn && call.losses >= UpdateBatcher.LOSSES_WITHOUT_TURN,
                 new ArrayList<>(reads.values()),
                 scans,
                 hasReturned ? new ArrayList<>(writes.values()) : List.of(),
@@ -222,6 +223,14 @@ public final class UpdateAttempt implements RowSource {
         countRows(moreRows);
         countBytes(moreBytes);
         all.forEach(write -> writes.put(write.key(), write));
+    }
+
+    /**
+     * Asks for no turn after a loss. This suits work that any node can do. Once the winner has done it, the node would
+     * never use its turn, and the rows would stay reserved until the turn expires.
+     */
+    public synchronized void waiveTurn() {
+        waivesTurn = true;
     }
 
     /** Adds an event. The attempt keeps the array. */

@@ -95,6 +95,27 @@ class QueueDispatcherTest {
     }
 
     @Test
+    void aClaimThatKeepsLosingReservesNoItemOfTheWinners() {
+        enqueue(2);
+        QueueDispatcher loser = workers(2);
+        QueueStep claim = poll(loser, ALONE).getFirst();
+        QueueDispatcher first = workers(1);
+        QueueDispatcher second = workers(1);
+        Runnable secondReports = () -> {
+            second.onHandled(second.take(nowMicros), null, nowMicros);
+            settle(second);
+        };
+
+        CallEnd end = rows.update(2, claim::run, List.of(() -> settle(first), () -> settle(second), secondReports));
+        loser.onEnd(claim, end, nowMicros);
+        first.onHandled(first.take(nowMicros), null, nowMicros);
+        settle(first);
+
+        assertNull(loser.take(nowMicros));
+        assertEquals(new QueueCounts(0, 0, 0, 0, 0), rows.countsAt(0));
+    }
+
+    @Test
     void theLastChoiceOfAnItemTakesItAfter24Milliseconds() {
         enqueue(1);
         List<Long> delays = new ArrayList<>();

@@ -12,6 +12,7 @@ import io.paxos.internal.tables.state.TableReplica;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -23,6 +24,11 @@ final class QueueFixture {
     private long lastSerial;
 
     CallEnd update(Function<UpdateAttempt, Object> function) {
+        return update(1, function, List.of(() -> {}));
+    }
+
+    /** Runs the function once for each rival, which commits between that run and its command. */
+    CallEnd update(int node, Function<UpdateAttempt, Object> function, List<Runnable> rivals) {
         var batcher = new UpdateBatcher(1 << 20);
         var call = new UpdateCall(1_000, false) {
             @Override
@@ -31,19 +37,24 @@ final class QueueFixture {
             }
         };
         batcher.add(call);
+        rivals.forEach(rival -> runOnce(batcher, node, rival));
+        return call.end();
+    }
+
+    private void runOnce(UpdateBatcher batcher, int node, Runnable rival) {
         batcher.prepare();
         batcher.open(replica.capture(), 0);
         UpdateAttempt attempt = batcher.next(0);
         attempt.run();
         batcher.finish(attempt);
         PendingBatch batch = batcher.close();
+        rival.run();
         if (batch != null) {
             var position = new Position(1, 0);
-            byte[] command = batch.encode(new BatchSender(1, 1 << 28, 1_000));
+            byte[] command = batch.encode(new BatchSender(node, 1 << 28, 1_000));
             batcher.onOutcome(
                     batch, new Outcome.Done(replica.apply(new Entry(position, 0, SessionId.NONE, command)), position));
         }
-        return call.end();
     }
 
     void enqueue(ItemPlace.Section section, long micros, String id, byte[] value) {
