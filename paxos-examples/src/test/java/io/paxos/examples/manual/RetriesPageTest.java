@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the state machine of {@code docs/one-log/retries.md}. */
+/** Checks the samples of {@code docs/one-log/retries.md}. */
 @Tag("slow")
 class RetriesPageTest {
     private static final String PAYER = """
@@ -35,9 +35,26 @@ class RetriesPageTest {
             """;
 
     @Test
+    void theSampleForATimeoutCompiles(@TempDir Path project) throws Exception {
+        String sample =
+                MarkdownPage.read("docs/one-log/retries.md").codeBlocks("java").get(0);
+
+        SnippetCompiler.compile(List.of("""
+                import io.paxos.*;
+                import java.time.Duration;
+
+                final class Asker {
+                    void send(ReplicatedLog log, byte[] command) throws InterruptedException {
+                        %s
+                    }
+                }
+                """.formatted(sample)), project);
+    }
+
+    @Test
     void aRepeatedPaymentReturnsItsFirstResultForAnHour(@TempDir Path project) throws Exception {
         String account =
-                MarkdownPage.read("docs/one-log/retries.md").codeBlocks("java").get(0);
+                MarkdownPage.read("docs/one-log/retries.md").codeBlocks("java").get(1);
         SnippetCompiler.compile(List.of(account.replace("public final class", "final class"), PAYER), project);
 
         try (var loader = SnippetCompiler.loaderOf(project)) {
