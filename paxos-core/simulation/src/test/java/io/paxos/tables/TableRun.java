@@ -170,6 +170,8 @@ final class TableRun {
         hasFaults = false;
         cluster.record(new TraceEvent.FaultsEnded(cluster.nowMicros()));
         runUntil(1_000_000, () -> false);
+        // A slow force that began before the end can still fail, and stop its node.
+        cluster.liveMembers().stream().filter(node -> !node.isUp()).forEach(SimulatedNode::start);
         runUntil(SETTLE_MICROS, () -> cluster.hasConverged() && membership.unfinishedChange() == null);
         if (queue != null) {
             queue.check();
