@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.examples.kv.CommandRun;
 import io.paxos.examples.kv.Tools;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.HttpAnswer;
@@ -283,6 +284,47 @@ class SpringBootPageIT {
             awaitReady(node, web[node]);
             assertEquals(new HttpAnswer(200, "" + node), HttpAnswer.get(web[node], "/stock/tea"));
         }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aLearnerWithThePropertiesOfThePageReadsTheState() throws Exception {
+        int voterWeb = Ports.free();
+        int learnerWeb = Ports.free();
+        int admin = Ports.free();
+        String voter = "n1=127.0.0.1:" + Ports.free();
+        String learner = "127.0.0.1:" + Ports.free();
+        String secret = "a-secret-of-the-admin-port";
+        String[] properties = ShopProject.PAGE
+                .section("A member without a vote")
+                .codeBlocks("properties")
+                .getFirst()
+                .replace("n1,n2,n3", "n1")
+                .replaceFirst("n1=.*", voter + ",n4=" + learner)
+                .lines()
+                .filter(line -> !line.equals("paxos.node=n4"))
+                .map(line -> "--" + line)
+                .toArray(String[]::new);
+        start(1, voterWeb, "--paxos.peers=" + voter, "--paxos.admin-port=" + admin, "--paxos.admin-secret=" + secret);
+        start(4, learnerWeb, properties);
+        awaitReady(1, voterWeb);
+
+        CommandRun.of(
+                        "member",
+                        "add",
+                        "n4",
+                        learner,
+                        "--learner",
+                        "--server=http://127.0.0.1:" + admin,
+                        "--secret-file=" + Files.writeString(home.resolve("secret"), secret))
+                .assertSucceeded();
+
+        awaitReady(4, learnerWeb);
+        post(voterWeb, "{\"item\":\"tea\",\"count\":5}");
+        assertEquals(new HttpAnswer(200, "5"), HttpAnswer.get(learnerWeb, "/stock/tea"));
+
+        processes.getLast().destroyForcibly().waitFor();
+        assertEquals("200 {\"done\":true,\"level\":6}", post(voterWeb, "{\"item\":\"tea\",\"count\":1}"));
     }
 
     private Process start(int node, int webPort, String... options) throws IOException {
