@@ -62,7 +62,6 @@ class GroupsPageTest {
             groups/backup        | PaxosHost<Orders> host
             one-log/backup       | PaxosNode node, Path file
             one-log/deployment   | NodeBuilder builder
-            one-log/guarantees   | ReplicatedLog log, byte[] command
             one-log/membership   | PaxosNode node
             one-log/regions      | NodeBuilder builder
             one-log/security     | PaxosNode node, Accounts accounts, String password, String peers
