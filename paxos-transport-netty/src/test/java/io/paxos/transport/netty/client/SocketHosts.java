@@ -153,7 +153,9 @@ public final class SocketHosts implements AutoCloseable {
                 .configure(host -> host.replicas(replicas)
                         .eachReplica(replica -> settings.accept(replica.heartbeat(Duration.ofMillis(20))
                                 .electionTimeout(Duration.ofMillis(200), Duration.ofMillis(300))
-                                .diskResignAfter(Duration.ofSeconds(5)))))
+                                .diskResignAfter(Duration.ofSeconds(5))
+                                // This turns early snapshots off, which would take the gates of forks.
+                                .snapshotEveryBytes(16 << 20))))
                 .build();
     }
 
