@@ -226,8 +226,8 @@ public final class UpdateAttempt implements RowSource {
     }
 
     /**
-     * Asks for no turn after a loss. This suits work that any node can do. Once the winner has done it, the node would
-     * never use its turn, and the rows would stay reserved until the turn expires.
+     * Asks for no turn if this run loses a conflict. Call it for work that any node can do. The loser of such work has
+     * no use for a turn, so its rows would stay reserved until the turn expires.
      */
     public synchronized void waiveTurn() {
         waivesTurn = true;

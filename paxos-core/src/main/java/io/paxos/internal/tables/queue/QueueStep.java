@@ -23,7 +23,7 @@ public sealed interface QueueStep {
 
         @Override
         public ClaimResult run(UpdateAttempt update) {
-            update.waiveTurn(); // It would delay the report of the node that has won the item.
+            update.waiveTurn(); // A turn would delay the report of the node that has won the item.
             var result = new ClaimResult(new ArrayList<>(), new ArrayList<>());
             long bytes = 0;
             for (int i = 0; i < chosen.size() && bytes < BYTES_MAX; i++) {
