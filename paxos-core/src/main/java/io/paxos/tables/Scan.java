@@ -10,6 +10,7 @@ import io.paxos.internal.tables.codec.PageCursor;
 import io.paxos.internal.tables.state.StoredRow;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -161,7 +162,7 @@ public final class Scan<K, V> implements Iterable<Map.Entry<K, V>> {
 
     private <T> Page<T> page(@Nullable String cursor, int size, Function<Found, T> decoder) {
         AllowedRange.require("size of a page", size, 1, Integer.MAX_VALUE);
-        String order = range.order() + (isDescending ? " downwards" : " upwards");
+        String order = order();
         ScanRange<K, V> rest = cursor == null || cursor.isEmpty()
                 ? range
                 : range.beyond(PageCursor.decode(order, cursor), isDescending);
@@ -176,6 +177,19 @@ public final class Scan<K, V> implements Iterable<Map.Entry<K, V>> {
                 PageCursor.encode(
                         order,
                         range.positionOf(found.get(items.size() - 1).stored.key())));
+    }
+
+    /** Names the order for the checksum of a cursor. After a conversion, an index has other entries under its name. */
+    String order() {
+        byte[] prefix = prefixIn(rows.use(range.table()));
+        String entries = prefix == null ? "" : " in " + HexFormat.of().formatHex(prefix);
+        return range.order() + entries + (isDescending ? " downwards" : " upwards");
+    }
+
+    /** Returns the bytes with which the scanned keys begin, or null if the table has no row to index. */
+    private byte @Nullable [] prefixIn(OpenTable<K, V> table) {
+        Index<K, V> index = range.index();
+        return index == null ? table.prefix : table.entriesOf(index);
     }
 
     /** Returns the rows. Finish the stream inside the function. */
@@ -235,8 +249,7 @@ public final class Scan<K, V> implements Iterable<Map.Entry<K, V>> {
 
         RowIterator(Function<Found, T> decoder) {
             this.decoder = decoder;
-            Index<K, V> index = range.index();
-            byte[] prefix = index == null ? table.prefix : table.entriesOf(index);
+            byte[] prefix = prefixIn(table);
             this.cursor = prefix == null ? () -> null : rows.source().scan(range.below(prefix), isDescending);
         }
 

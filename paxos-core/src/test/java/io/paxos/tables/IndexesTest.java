@@ -350,8 +350,7 @@ class IndexesTest {
 
         assertEquals(List.of(order(7), order(5)), first.items());
         assertEquals(new Page<>(List.of(order(3), order(1)), null), second);
-        String forged = on(1).read(rows -> PageCursor.encode(
-                ScanRange.whole(orders, byStatus).prefix(List.of(Status.PAID)).order() + " upwards", new byte[1]));
+        String forged = on(1).read(rows -> PageCursor.encode(paid.apply(rows).order(), new byte[1]));
         assertEquals(
                 List.of(Map.entry(1, order(1))),
                 on(3).read(rows -> paid.apply(rows).pageWithKeys(forged, 1)).items());

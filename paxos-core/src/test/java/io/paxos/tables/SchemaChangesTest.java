@@ -306,6 +306,24 @@ class SchemaChangesTest {
     }
 
     @Test
+    void theIndexOfAConvertedFieldRefusesAnEarlierCursor() {
+        Table<Integer, Job> old = table(Job.class);
+        Index<Integer, Job> byMillis = old.index("due");
+        fill(on(1), old, 3, key -> job(key));
+        String earlier = on(1).read(rows -> rows.scan(byMillis).page(null, 1)).next();
+        Index<Integer, Timed> byTime = timed().index("due");
+
+        on(2).awaitIndex(byTime);
+
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> on(2).read(rows -> rows.scan(byTime).page(earlier, 1)));
+        String later = on(2).read(rows -> rows.scan(byTime).page(null, 1)).next();
+        assertEquals(
+                2, on(3).read(rows -> rows.scan(byTime).page(later, 5)).items().size());
+    }
+
+    @Test
     void aMigrationVisitsEachRowOnceThroughAFailureAndOnAllNodesAtOnce() {
         Table<Integer, Job> jobs = table(Job.class);
         fill(on(1), jobs, 350, key -> new Job("", 0));
