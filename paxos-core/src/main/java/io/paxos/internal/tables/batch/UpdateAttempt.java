@@ -48,7 +48,7 @@ public final class UpdateAttempt implements RowSource {
     private boolean seesOwnBatch;
     private boolean isDetached;
     private boolean isClosed;
-    private boolean waivesTurn;
+    private int excusedLosses;
     private long rows;
     private long writtenBytes;
 
@@ -99,7 +99,7 @@ public final class UpdateAttempt implements RowSource {
         capture = null;
         result = end;
         record = new UpdateRecord(
-                !waivesTurn && call.losses >= UpdateBatcher.LOSSES_WITHOUT_TURN,
+                call.losses - excusedLosses >= UpdateBatcher.LOSSES_WITHOUT_TURN,
                 new ArrayList<>(reads.values()),
                 scans,
                 hasReturned ? new ArrayList<>(writes.values()) : List.of(),
@@ -226,11 +226,11 @@ public final class UpdateAttempt implements RowSource {
     }
 
     /**
-     * Asks for no turn if this run loses a conflict. Call it for work that any node can do. The loser of such work has
-     * no use for a turn, so its rows would stay reserved until the turn expires.
+     * Lets one earlier loss of the call not count towards a turn. Call it if the winner has done a part of this call's
+     * work. The node would have no use for a turn, so the rows would stay reserved until it expires.
      */
-    public synchronized void waiveTurn() {
-        waivesTurn = true;
+    public synchronized void excuseLoss() {
+        excusedLosses++;
     }
 
     /** Adds an event. The attempt keeps the array. */

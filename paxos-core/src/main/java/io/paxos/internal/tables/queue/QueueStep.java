@@ -23,12 +23,12 @@ public sealed interface QueueStep {
 
         @Override
         public ClaimResult run(UpdateAttempt update) {
-            update.waiveTurn(); // A turn would delay the report of the node that has won the item.
             var result = new ClaimResult(new ArrayList<>(), new ArrayList<>());
             long bytes = 0;
             for (int i = 0; i < chosen.size() && bytes < BYTES_MAX; i++) {
                 ItemLease seen = chosen.get(i).lease();
                 if (!queue.seemsUnchanged(update, chosen.get(i).place(), seen)) {
+                    update.excuseLoss(); // A turn would delay the report of the node that has won the item.
                     continue;
                 }
                 boolean givesUp = policy.givesUpAfter(seen);

@@ -4,6 +4,7 @@ package io.paxos.internal.tables.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.tables.batch.CallEnd;
@@ -113,6 +114,20 @@ class QueueDispatcherTest {
 
         assertNull(loser.take(nowMicros));
         assertEquals(new QueueCounts(0, 0, 0, 0, 0), rows.countsAt(0));
+    }
+
+    @Test
+    void aClaimGetsATurnAgainstACallerThatKeepsReplacingAnItem() {
+        enqueue(2);
+        QueueDispatcher dispatcher = workers(2);
+        QueueStep claim = poll(dispatcher, ALONE).getFirst();
+        Runnable replace = () -> rows.enqueue(Section.READY, 0, "item 0", new byte[1]);
+        Runnable loseToTheTurn = () -> assertThrows(IllegalStateException.class, replace::run);
+
+        dispatcher.onEnd(claim, rows.update(2, claim::run, List.of(replace, replace, loseToTheTurn)), nowMicros);
+
+        assertEquals("item 0", dispatcher.take(nowMicros).item().id());
+        assertEquals("item 1", dispatcher.take(nowMicros).item().id());
     }
 
     @Test
