@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A bound is a whole key, or the first <em>parts</em> after those of {@link #prefix}. The parts are the components
  * of a record key, or the fields of an index. So call {@code prefix} first.
  *
- * <p>An update may write while it scans. It then meets a row again that it has moved ahead. It runs again if another
- * update changes the part that it has passed.
+ * <p>An update may write while it iterates. It meets the rows that were in the range at the start, each once, in their
+ * former order and with their present values. It omits a row that it has meanwhile deleted or moved out of the range.
+ * The update runs again if another update changes the part that it has passed.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -137,7 +138,7 @@ public final class Scan<K, V> implements Iterable<Map.Entry<K, V>> {
     /** Counts the rows, without decoding them. It passes each of them, so they count for the limits of an update. */
     public long count() {
         long count = 0;
-        for (var each = new RowIterator<>(found -> found); each.hasNext(); each.next()) {
+        for (var each = new RowIterator<>(found -> found, false); each.hasNext(); each.next()) {
             count++;
         }
         return count;
@@ -199,12 +200,12 @@ public final class Scan<K, V> implements Iterable<Map.Entry<K, V>> {
 
     @Override
     public Iterator<Map.Entry<K, V>> iterator() {
-        return new RowIterator<>(Found::entry);
+        return new RowIterator<>(Found::entry, true);
     }
 
     private <T> List<T> all(Function<Found, T> decoder) {
         List<T> all = new ArrayList<>();
-        new RowIterator<>(decoder).forEachRemaining(all::add);
+        new RowIterator<>(decoder, false).forEachRemaining(all::add);
         return all;
     }
 
@@ -247,10 +248,17 @@ public final class Scan<K, V> implements Iterable<Map.Entry<K, V>> {
         private long rowsLeft = rowsMax;
         private @Nullable StoredRow next;
 
-        RowIterator(Function<Found, T> decoder) {
+        /** @param permitsWrites whether the function can write between two rows */
+        RowIterator(Function<Found, T> decoder, boolean permitsWrites) {
             this.decoder = decoder;
             byte[] prefix = prefixIn(table);
-            this.cursor = prefix == null ? () -> null : rows.source().scan(range.below(prefix), isDescending);
+            if (prefix == null) {
+                this.cursor = () -> null;
+            } else if (permitsWrites) {
+                this.cursor = new StableCursor(rows.source(), table, range, prefix, isDescending);
+            } else {
+                this.cursor = rows.source().scan(range.below(prefix), isDescending);
+            }
         }
 
         @Override

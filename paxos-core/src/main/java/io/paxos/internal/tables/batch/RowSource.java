@@ -21,5 +21,16 @@ public interface RowSource {
     /** Like {@link #get}, but may record no read. Use it for a row that changes only together with its catalog. */
     byte @Nullable [] peek(byte[] key);
 
+    /** Returns a cursor that also meets the rows which the function writes ahead of it. */
     Cursor scan(KeySpan span, boolean isDescending);
+
+    /** Like {@link #scan}, but ignores all that the function writes from now on. */
+    default Cursor scanFrozen(KeySpan span, boolean isDescending) {
+        return scan(span, isDescending);
+    }
+
+    /** Returns whether the function has put or deleted this key. */
+    default boolean hasWritten(byte[] key) {
+        return false;
+    }
 }

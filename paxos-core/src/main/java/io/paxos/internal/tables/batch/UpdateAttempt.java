@@ -187,9 +187,24 @@ public final class UpdateAttempt implements RowSource {
 
     @Override
     public synchronized Cursor scan(KeySpan span, boolean isDescending) {
+        return openCursor(span, isDescending, writes);
+    }
+
+    @Override
+    public synchronized Cursor scanFrozen(KeySpan span, boolean isDescending) {
+        return openCursor(
+                span, isDescending, span.isEmpty() ? writes : new TreeMap<>(writes.subMap(span.from(), span.to())));
+    }
+
+    @Override
+    public synchronized boolean hasWritten(byte[] key) {
+        return writes.containsKey(key);
+    }
+
+    private Cursor openCursor(KeySpan span, boolean isDescending, NavigableMap<byte[], Write> ownWrites) {
         requireOpen();
         countRow();
-        RecordingCursor cursor = new RecordingCursor(span, isDescending);
+        RecordingCursor cursor = new RecordingCursor(span, isDescending, ownWrites);
         cursors.add(cursor);
         return cursor;
     }
@@ -227,7 +242,7 @@ public final class UpdateAttempt implements RowSource {
 
     /**
      * Lets one earlier loss of the call not count towards a turn. Call it if the winner has done a part of this call's
-     * work. The node would have no use for a turn, so the rows would stay reserved until it expires.
+     * work. The node would have no use for a turn, which would only delay the winner.
      */
     public synchronized void excuseLoss() {
         excusedLosses++;
@@ -283,11 +298,13 @@ public final class UpdateAttempt implements RowSource {
     private final class RecordingCursor implements Cursor {
         private final KeySpan whole;
         private final boolean isDescending;
+        private final NavigableMap<byte[], Write> ownWrites;
         private final TreeSet<Integer> sources = new TreeSet<>();
         private KeySpan rest;
         private int count;
 
-        RecordingCursor(KeySpan span, boolean isDescending) {
+        RecordingCursor(KeySpan span, boolean isDescending, NavigableMap<byte[], Write> ownWrites) {
+            this.ownWrites = ownWrites;
             this.whole = span;
             this.rest = span;
             this.isDescending = isDescending;
@@ -311,7 +328,7 @@ public final class UpdateAttempt implements RowSource {
         private @Nullable StoredRow step() {
             StoredRow captured = requireOpen().first(rest, isDescending);
             byte[] key = captured == null ? null : captured.key();
-            key = nearer(nearer(key, rest.firstIn(pending, isDescending)), rest.firstIn(writes, isDescending));
+            key = nearer(nearer(key, rest.firstIn(pending, isDescending)), rest.firstIn(ownWrites, isDescending));
             if (key == null) {
                 rest = isDescending ? new KeySpan(rest.from(), rest.from()) : new KeySpan(rest.to(), rest.to());
                 return null;
@@ -327,7 +344,7 @@ public final class UpdateAttempt implements RowSource {
                 sources.add(earlier.index());
             }
             rest = rest.beyond(key, isDescending);
-            Write own = writes.get(key);
+            Write own = ownWrites.get(key);
             value = own == null ? value : copyOf(own.value());
             return value == null ? null : new StoredRow(key, value);
         }

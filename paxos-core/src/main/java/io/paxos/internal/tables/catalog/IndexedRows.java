@@ -93,6 +93,12 @@ public final class IndexedRows {
         return RowKeys.concat(prefix, Arrays.copyOfRange(entry.key(), entry.key().length - length, entry.key().length));
     }
 
+    /** Returns the key of a row's entry, or null if the index cannot hold that row. */
+    public static byte @Nullable [] findEntry(StoredIndex index, StoredRow row) {
+        Map<String, JsonSlice> members = findMembers(row.value());
+        return members == null ? null : findEntry(index, row.key(), members);
+    }
+
     private static @Nullable Map<String, JsonSlice> findMembers(byte @Nullable [] row) {
         try {
             return row == null ? null : JsonSlice.of(row).members();
