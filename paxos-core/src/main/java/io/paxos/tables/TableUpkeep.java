@@ -45,7 +45,7 @@ final class TableUpkeep {
 
     private void run(TableJob job) {
         Index<?, ?> index = job.index();
-        PagedRuns.run(index != null && index.isUnique ? PagedRuns.UNIQUE_ROWS_MAX : PagedRuns.ROWS_MAX, start -> {
+        PagedRuns.run(() -> tables.runtime().jobs().isUrgent(job.name()), start -> {
             if (index == null || !tables.runtime().isNearlyFull()) {
                 return tables.update(rows -> job.page().apply(rows, start));
             }
@@ -96,6 +96,7 @@ final class TableUpkeep {
 
     /** A caller would take the duplicate of two older rows for a refusal of its own values. */
     private boolean awaitForCall(TableJob job, long timeoutNanos) {
+        tables.runtime().jobs().hurry(job.name(), inBackground(job));
         try {
             return await(job, timeoutNanos);
         } catch (TableException failed) {

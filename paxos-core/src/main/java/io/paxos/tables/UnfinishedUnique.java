@@ -56,7 +56,7 @@ final class UnfinishedUnique {
         }
         byte[] progress = update.get(CatalogKeys.buildOf(open.prefix, index.id()));
         RowSource.Cursor page = RowPages.rowsAfter(update, open.prefix, progress);
-        for (int count = 0; count < PagedRuns.UNIQUE_ROWS_MAX; count++) {
+        for (int count = 0; count < PagedRuns.URGENT_ROWS_MAX; count++) {
             StoredRow row = page.next();
             if (row == null) {
                 break;

@@ -227,6 +227,34 @@ class IndexesTest {
         cluster.await("the health has recovered", () -> !isReported.getAsBoolean());
     }
 
+    @Test
+    void aDuplicateCanBeRepairedIfBothRowsAreAtTheEndsOfTheLargestPage() {
+        fill(on(1), table(Order.class), 50, key -> order(key == 49 ? 0 : key));
+        Index<Integer, Order> byEmail = table(Order.class).unique("email");
+
+        // This is one update, so the building has not begun.
+        on(2).updateAsync(rows -> rows.put(byEmail.table, 0, order(1_000))).join();
+
+        cluster.await("the index is built", () -> isBuilt(byEmail));
+        assertEquals(50, keysOf(byEmail).size());
+    }
+
+    @Test
+    void aCallThatWaitsForAnIndexMakesItsBuildingUrgent() {
+        fill(on(1), table(Order.class), 2, key -> order(0));
+        Index<Integer, Order> byEmail = table(Order.class).unique("email");
+        BooleanSupplier isUrgent =
+                () -> on(2).runtime().jobs().isUrgent(TableJob.building(byEmail).name());
+
+        assertRefused(DUPLICATE, "the row 1 of", () -> on(2).awaitIndex(byEmail));
+        assertFalse(isUrgent.getAsBoolean());
+        assertRefused(NOT_READY, "the row 1 of", () -> on(2).update(rows -> rows.put(byEmail.table, 2, order(2))));
+        assertTrue(isUrgent.getAsBoolean());
+
+        on(2).update(rows -> rows.delete(byEmail.table, 1));
+        cluster.await("the index is built", () -> isBuilt(byEmail));
+    }
+
     /** An attempt that has begun before the repair can still fail. */
     private static boolean isBuilt(Index<?, ?> index) {
         try {

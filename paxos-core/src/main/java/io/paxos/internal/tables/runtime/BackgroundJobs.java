@@ -45,6 +45,8 @@ public final class BackgroundJobs {
 
         @Nullable
         Throwable failure;
+
+        boolean isUrgent;
     }
 
     private final PaxosNode node;
@@ -74,6 +76,21 @@ public final class BackgroundJobs {
             thread.start();
             jobs.put(name, job);
         }
+    }
+
+    /** Like {@link #start}, for a job that holds up a call of the application. */
+    public synchronized void hurry(String name, Runnable work) {
+        start(name, work);
+        Job job = jobs.get(name);
+        if (job != null) {
+            job.isUrgent = true;
+        }
+    }
+
+    /** Returns whether the running job with this name has held up a call. */
+    public synchronized boolean isUrgent(String name) {
+        Job job = jobs.get(name);
+        return job != null && job.isUrgent;
     }
 
     /**

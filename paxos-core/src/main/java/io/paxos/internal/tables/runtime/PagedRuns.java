@@ -10,6 +10,7 @@ import io.paxos.internal.tables.catalog.PageEnd;
 import io.paxos.internal.tables.catalog.PageStart;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Runs the pages of a long job one after the other, on the calling thread. */
@@ -17,8 +18,8 @@ public final class PagedRuns {
     /** The other updates of the node wait for a page, so it is small. */
     public static final int ROWS_MAX = 20;
 
-    /** Inserts wait for the whole building of a unique index, so its speed matters more. */
-    public static final int UNIQUE_ROWS_MAX = 50;
+    /** If a call waits for the whole job, as an insert does for a unique index, the job's speed matters more. */
+    public static final int URGENT_ROWS_MAX = 50;
 
     private static final int FAILURES_MAX = 10;
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -29,12 +30,12 @@ public final class PagedRuns {
      * Returns when the job is done. It repeats a page after a transient failure, also after an unknown outcome, because
      * each page begins at the stored progress. While another node moves that progress, this one only observes it.
      *
-     * @param pageRowsMax {@link #ROWS_MAX} or {@link #UNIQUE_ROWS_MAX}
+     * @param isUrgent whether a call of the application has had to wait for the job
      * @param page commits one page
      */
-    public static void run(int pageRowsMax, Function<PageStart, PageEnd> page) {
+    public static void run(BooleanSupplier isUrgent, Function<PageStart, PageEnd> page) {
         byte[] expected = null;
-        int rowsMax = pageRowsMax;
+        int rowsMax = ROWS_MAX;
         int failures = 0;
         while (true) {
             try {
@@ -43,7 +44,7 @@ public final class PagedRuns {
                     return;
                 }
                 expected = end.progress();
-                rowsMax = Math.min(pageRowsMax, rowsMax + 1);
+                rowsMax = Math.min(isUrgent.getAsBoolean() ? URGENT_ROWS_MAX : ROWS_MAX, rowsMax + 1);
                 failures = 0;
                 if (end.kind() == PageEnd.Kind.YIELDED) {
                     pause();
