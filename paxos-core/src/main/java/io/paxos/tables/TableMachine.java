@@ -41,7 +41,7 @@ public final class TableMachine implements NodeAwareStateMachine {
     private static final int HEAP_DIVISOR = 5;
 
     private final long heapBytes = Runtime.getRuntime().maxMemory();
-    private final TableReplica replica = new TableReplica(heapBytes);
+    final TableReplica replica = new TableReplica(heapBytes);
     private final CompletableFuture<TableRuntime> started = new CompletableFuture<>();
 
     private long bytesMax = heapBytes / HEAP_DIVISOR;

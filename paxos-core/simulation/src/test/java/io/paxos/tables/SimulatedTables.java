@@ -93,7 +93,16 @@ final class SimulatedTables {
             var command = new CommandOutcome.Unknown(token.session(), token.boot(), token.sequence(), "", false);
             process.lookUpOutcome(command, drawTimeout(lookup.batch()), outcome -> deliver(lookup.batch(), outcome));
         }
-        after(TICK_MICROS, this::tick);
+        after(TICK_MICROS, () -> {
+            checkTurn();
+            tick();
+        });
+    }
+
+    private void checkTurn() {
+        if (replica().hasActiveTurn(sender.node())) {
+            batcher.onActiveTurn(nowMillis());
+        }
     }
 
     void update(TableHistory.Call call, long timeoutMillis) {
@@ -164,7 +173,10 @@ final class SimulatedTables {
     private void deliver(PendingBatch batch, CommandOutcome outcome) {
         boolean losesResult = run.hasFaults() && random.nextInt(40) == 0;
         Outcome translated = translate(losesResult ? outcome.withoutResult() : outcome);
-        after(random.nextLong(1, 300), () -> batcher.onOutcome(batch, translated));
+        after(random.nextLong(1, 300), () -> {
+            batcher.onOutcome(batch, translated);
+            checkTurn();
+        });
     }
 
     private static Outcome translate(CommandOutcome outcome) {

@@ -63,6 +63,11 @@ final class LiveCalls {
         return next != null;
     }
 
+    /** Returns whether the next run of any call would use a turn. */
+    boolean needsTurn() {
+        return live.stream().anyMatch(call -> call.losses >= UpdateBatcher.LOSSES_WITHOUT_TURN);
+    }
+
     boolean hasQueued() {
         return !runnable.isEmpty() || !deferred.isEmpty();
     }
@@ -139,7 +144,9 @@ final class LiveCalls {
             call.attempt = null;
             live.remove(call);
             leaveLine(call);
-            ended.add(call);
+            if (!(call instanceof TurnReturn)) {
+                ended.add(call);
+            }
         }
     }
 

@@ -91,6 +91,13 @@ public final class UpdateBatcher {
         }
     }
 
+    /** Call this while the node has an active turn. It gives up that turn, unless a call still needs it. */
+    public void onActiveTurn(long nowMillis) {
+        if (!calls.needsTurn()) {
+            add(new TurnReturn(nowMillis));
+        }
+    }
+
     /** Ends a call instead of queueing it. */
     public void refuse(UpdateCall call, CallEnd.Refused reason) {
         calls.end(call, reason);

@@ -208,11 +208,20 @@ final class UpdateRunner {
     }
 
     private void follow(PendingBatch batch, CompletableFuture<Outcome> future) {
-        var _ = future.thenAccept(outcome -> change(() -> batcher.onOutcome(batch, outcome)))
+        var _ = future.thenAccept(outcome -> {
+                    change(() -> batcher.onOutcome(batch, outcome));
+                    checkTurn();
+                })
                 .exceptionally(thrown -> {
                     onError.accept(thrown);
                     return null;
                 });
+    }
+
+    private void checkTurn() {
+        if (replica.hasActiveTurn(node.node().number())) {
+            change(() -> batcher.onActiveTurn(nowMillis()));
+        }
     }
 
     // ---- the timer ----
@@ -223,6 +232,7 @@ final class UpdateRunner {
         change(() -> lookups.addAll(batcher.tick(nowMillis())));
         lookups.forEach(each -> follow(each.batch(), node.ask(each.token(), timeoutOf(each.batch()))));
         submit(this::detachIfSlow);
+        checkTurn();
     }
 
     private @Nullable PendingBatch detachIfSlow() {
@@ -235,8 +245,14 @@ final class UpdateRunner {
         return batcher.detach(slow, nowMillis());
     }
 
-    synchronized boolean isIdle() {
-        return batcher.isIdle();
+    /** The batch of another node can activate a queued turn, and only a tick notices that. */
+    boolean isIdle() {
+        synchronized (this) {
+            if (!batcher.isIdle()) {
+                return false;
+            }
+        }
+        return !replica.hasTurn(node.node().number());
     }
 
     synchronized List<String> problems() {

@@ -63,6 +63,15 @@ final class RowTurns {
         return false;
     }
 
+    boolean hasTurn(int node) {
+        return turnOf(node) != null;
+    }
+
+    boolean hasActiveTurn(int node) {
+        Turn turn = turnOf(node);
+        return turn != null && turn.sinceVersion != INACTIVE;
+    }
+
     /** Ends the turns whose time has passed. */
     void expire(long nowMillis) {
         for (int i = queue.size() - 1; i >= 0; i--) {

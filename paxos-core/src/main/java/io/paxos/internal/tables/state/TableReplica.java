@@ -111,6 +111,16 @@ public final class TableReplica implements StateMachine {
         return state.changedAmong(tables, sinceVersion);
     }
 
+    /** Returns whether a node is queued for contended rows, or has its turn for them. */
+    public synchronized boolean hasTurn(int node) {
+        return state.turns.hasTurn(node);
+    }
+
+    /** Returns whether a retry that the node captures now would end its turn. */
+    public synchronized boolean hasActiveTurn(int node) {
+        return state.turns.hasActiveTurn(node);
+    }
+
     /** Captures the current state in constant time. */
     public synchronized StateCapture capture() {
         return new StateCapture(state.rows.tree().view(), state.version, usage());

@@ -3,6 +3,7 @@ package io.paxos.internal.tables.batch;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -361,6 +362,36 @@ class UpdateBatcherTest {
         assertTrue(batcher.isIdle());
     }
 
+    private void loseToRival(PendingBatch batch) {
+        var write = new UpdateRecord.Write(keyOf(1), new byte[1]);
+        var rival = new UpdateRecord(false, List.of(), List.of(), List.of(write), List.of());
+        byte[] command = UpdateBatchCodec.encode(new UpdateBatch(SENDER, 0, List.of(), List.of(rival)));
+        replica.apply(new Entry(new Position(1, 0), 0, SessionId.NONE, command));
+        decide(batch);
+    }
+
+    @Test
+    void aNodeGivesUpATurnOnlyWhenNoCallNeedsIt() {
+        var call = new Increment(1);
+        loseToRival(run(call));
+        loseToRival(run());
+        assertTrue(replica.hasActiveTurn(SENDER.node()));
+
+        batcher.onActiveTurn(0);
+        batcher.withdraw(call, "its caller has left");
+        assertTrue(batcher.isIdle());
+
+        batcher.onActiveTurn(0);
+        batcher.onActiveTurn(0);
+        PendingBatch empty = run();
+        decide(empty);
+
+        assertEquals(1, empty.updates.size());
+        assertFalse(replica.hasTurn(SENDER.node()));
+        assertEquals(List.of(call), batcher.drainEnded());
+        assertTrue(batcher.isIdle());
+    }
+
     @Test
     void theSecondLossAsksForATurnAndATimeoutNamesTheRow() {
         var call = new Increment(2, 1);
@@ -369,11 +400,7 @@ class UpdateBatcherTest {
         for (int i = 0; i < 3; i++) {
             PendingBatch batch = run();
             wantsTurn.add(batch.updates.get(0).wantsTurn());
-            var write = new UpdateRecord.Write(keyOf(1), new byte[1]);
-            var rival = new UpdateRecord(false, List.of(), List.of(), List.of(write), List.of());
-            byte[] command = UpdateBatchCodec.encode(new UpdateBatch(SENDER, 0, List.of(), List.of(rival)));
-            replica.apply(new Entry(new Position(1, 0), 0, SessionId.NONE, command));
-            decide(batch);
+            loseToRival(batch);
         }
         batcher.tick(DEADLINE_MILLIS);
 
