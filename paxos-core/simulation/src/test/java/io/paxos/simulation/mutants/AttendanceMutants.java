@@ -63,6 +63,9 @@ final class AttendanceMutants {
                 Mutant.of("new-learner-vouches", "C1", "a learner's new directory vouches for its lost one")
                         .in("AbsentMembers", "asVoter.isEmpty() && !known.isMarked(node)", "node.isNone()")
                         .caughtBy(CLUSTER + "theLogNamesTheDirectoryOfALearnerBeforeThatAppliesACommand", SCRIPTED),
+                Mutant.of("lost-directory-vouches", "C1", "a skip ignores the new directory of a failed voter")
+                        .in("Incident", ": withSuccessors(voter))", ": Stream.of(voter))")
+                        .caughtBy(CLUSTER + "aNewDirectoryThatHasAcknowledgedTheCommandPreventsItsSkip", SCRIPTED),
                 Mutant.of("member-enters-early", "C1", "a skip waits for the catch-up of a returning member")
                         .in("OwnAttendance", "isCurrent && inRetry.isDue()", "inRetry.isDue()")
                         .caughtBy(CLUSTER + "aMemberEntersOnlyWhenItHasCaughtUp", SCRIPTED));

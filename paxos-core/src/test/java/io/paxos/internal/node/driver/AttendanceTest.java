@@ -334,6 +334,46 @@ class AttendanceTest {
         assertTrue(hasLeft.get());
     }
 
+    /** The lost directory was never out, and has reported its failure. The leader learns of the new one from the log. */
+    @Test
+    void aNewDirectoryThatHasAcknowledgedTheCommandPreventsItsSkip() {
+        var waiting = new TurnedCluster(
+                3,
+                DriverOptions.of(TurnedCluster.TIMING, ProtocolLimits.DEFAULT, 1 << 20, 1 << 20, 30_000)
+                        .with(FailurePolicy.WAIT));
+        TurnedNode first = switchFormats(waiting);
+        waiting.nodes.forEach(node -> node.machine = AttendanceTest::unlessBad);
+        waiting.run(500);
+        first.submit("bad", 20_000);
+        waiting.run(1_000);
+        TurnedNode corrected =
+                connect(waiting.join(waiting.followers().get(0).self.node().number()));
+        corrected.machine = command -> command;
+        waiting.lost = sent -> sent.frame().sender().equals(corrected.self)
+                && (sent.frame().message() instanceof Message.MemberState
+                        || sent.frame().message() instanceof Message.LimitedState);
+        waiting.run(500);
+        corrected.submit("good", 20_000);
+        waiting.runUntil("the new directory serves", () -> corrected.applied().contains("good"));
+        assertEquals(List.of("bad", "good"), corrected.applied());
+
+        List<SkipRequest.Outcome> outcomes = requestSkip(first, SkipRequest.Scope.ONE);
+        waiting.runUntil("the request has ended", () -> !outcomes.isEmpty());
+
+        assertEquals(SkipRequest.Result.REFUSED, outcomes.getFirst().result());
+        assertTrue(outcomes.getFirst().detail().contains("may have applied the command"), outcomes.toString());
+    }
+
+    private static List<SkipRequest.Outcome> requestSkip(TurnedNode node, SkipRequest.Scope scope) {
+        FailureView view = node.driver.failures().view();
+        List<SkipRequest.Outcome> outcomes = new ArrayList<>();
+        node.driver
+                .failures()
+                .skip(new SkipRequest(
+                        view.failure().position(), view.failure().checksumText(), scope, 5_000, outcomes::add));
+        return outcomes;
+    }
+
     @Test
     void aLostDiskNeedsNoForce() {
         stopForASecond();
@@ -361,16 +401,7 @@ class AttendanceTest {
         leader.submit("bad later", 60_000);
         leader.submit("last", 60_000);
 
-        FailureView view = leader.driver.failures().view();
-        List<SkipRequest.Outcome> outcomes = new ArrayList<>();
-        leader.driver
-                .failures()
-                .skip(new SkipRequest(
-                        view.failure().position(),
-                        view.failure().checksumText(),
-                        SkipRequest.Scope.FORCED,
-                        5_000,
-                        outcomes::add));
+        List<SkipRequest.Outcome> outcomes = requestSkip(leader, SkipRequest.Scope.FORCED);
         awaitApplied(leader, "last");
 
         assertEquals(List.of(new SkipRequest.Outcome(SkipRequest.Result.SKIPPED, "")), outcomes);

@@ -216,8 +216,17 @@ final class Incident {
         return nodesOf(fullVotersOf(members)
                 .flatMap(voter -> attendance.isMarked(voter.node())
                         ? attendance.directoriesOf(voter.node()).stream()
-                        : Stream.of(voter))
+                        : withSuccessors(voter))
                 .filter(condition));
+    }
+
+    /**
+     * A voter that was never out can lose its disk after its notice. Its new directory is in, and may have applied the
+     * command with a corrected build. Without that notice, the skip needs force anyway.
+     */
+    private Stream<MemberId> withSuccessors(MemberId voter) {
+        List<MemberId> successors = hasFailed(voter) ? log.sendersOf(voter.node()) : List.of();
+        return Stream.concat(Stream.of(voter), successors.stream());
     }
 
     /** Tests the learners that a skip waits for. One that has become a voter, or the reverse, counts as a voter. */

@@ -11,6 +11,9 @@ import io.paxos.internal.node.failure.AttendanceNotice;
 import io.paxos.internal.node.failure.FailureNotice;
 import io.paxos.internal.node.failure.SkipCodec;
 import io.paxos.internal.node.failure.SkipSet;
+import io.paxos.model.Incarnation;
+import io.paxos.model.MemberId;
+import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.model.SessionId;
 import java.util.ArrayList;
@@ -36,6 +39,9 @@ final class LogAfterFailure {
     /** The entries of directories, by their slots. */
     private final TreeMap<Long, List<Attendance.Entrant>> entries = new TreeMap<>();
 
+    /** The slot of the last command in the session of each node's directory. */
+    private final Map<SessionId, Long> lastSlotBySender = new TreeMap<>();
+
     private final SkipSet decisions = new SkipSet();
     private final Map<Sender, Acknowledgement> acknowledgements = new LinkedHashMap<>();
 
@@ -56,6 +62,7 @@ final class LogAfterFailure {
         notices.headMap(new Skip(new Position(slot, 0), 0, "")).clear();
         decisions.trim(slot - 1);
         entries.headMap(slot, true).clear();
+        lastSlotBySender.values().removeIf(last -> last <= slot);
         return this;
     }
 
@@ -84,6 +91,7 @@ final class LogAfterFailure {
                     ofCall.add(notice);
                 }
             } else if (!command.session().isNone()) {
+                noteSender(command.session());
                 acknowledgements.merge(
                         new Sender(command.session(), command.boot()),
                         new Acknowledgement(command.acknowledgedBelow(), lastSlot),
@@ -92,6 +100,20 @@ final class LogAfterFailure {
             }
         }
         return true;
+    }
+
+    private void noteSender(SessionId session) {
+        if (session.owner() != 0 && session.tag() != 0 && !session.isOfWitness()) {
+            lastSlotBySender.put(session, lastSlot);
+        }
+    }
+
+    /** Returns the node's directories that have sent a command after the failed slot. Each does so before it serves. */
+    List<MemberId> sendersOf(NodeId node) {
+        return lastSlotBySender.keySet().stream()
+                .filter(session -> session.owner() == node.number())
+                .map(session -> new MemberId(node, new Incarnation(session.tag())))
+                .toList();
     }
 
     @Nullable

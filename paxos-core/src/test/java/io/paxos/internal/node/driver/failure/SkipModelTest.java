@@ -33,7 +33,7 @@ class SkipModelTest {
     /** What the second node is. */
     enum Scenario {
         VOTER,
-        /** A voter whose directory is replaced after the node was first out. */
+        /** A voter whose directory is replaced. If the node was never out, its entry is the opening of its session. */
         WIPED_VOTER,
         /** A learner that is added, and perhaps removed. */
         LEARNER,
@@ -48,6 +48,7 @@ class SkipModelTest {
         LATER_OUT_EXCUSES,
         LATER_IN_IGNORED,
         IN_ADMITS_ALL_DIRECTORIES,
+        SUCCESSOR_IGNORED,
         SNAPSHOT_FORGETS_OUT,
         PASSED_WITHOUT_CALL,
         OUT_BEFORE_SWITCH,
@@ -155,7 +156,7 @@ class SkipModelTest {
                 return true; // The skip follows its failure.
             }
             List<Entry> before = log.subList(0, call);
-            if (directory == Directory.NEW && (scenario != Scenario.WIPED_VOTER || !isMarked(before))) {
+            if (directory == Directory.NEW && scenario != Scenario.WIPED_VOTER) {
                 return false;
             }
             if (scenario == Scenario.OLD_VOTER) {
@@ -167,6 +168,9 @@ class SkipModelTest {
                 return false; // A later member gets the skip ahead of the log.
             }
             List<Entry> after = unaware.subList(call, unaware.size());
+            if (directory == Directory.NEW && !isMarked(before)) {
+                return after.contains(Entry.IN_NEW); // Until then, it serves no caller.
+            }
             boolean isInByOther = flaw == Flaw.IN_ADMITS_ALL_DIRECTORIES && isIn(Directory.C, before);
             boolean isInAfterSnapshot = IntStream.rangeClosed(0, call)
                     .anyMatch(slots -> isIn(directory, knownAfterSnapshot(slots, before)));
@@ -208,7 +212,8 @@ class SkipModelTest {
                 }
             }
             if (!isMarked(before)) {
-                return log.contains(Entry.FAILED_C);
+                boolean hasSuccessor = after.contains(Entry.IN_NEW) && flaw != Flaw.SUCCESSOR_IGNORED;
+                return log.contains(Entry.FAILED_C) && (!hasSuccessor || log.contains(Entry.FAILED_NEW));
             }
             return Stream.of(Directory.C, Directory.NEW)
                     .filter(directory -> isIn(directory, before) || after.contains(directory.in))
@@ -245,6 +250,7 @@ class SkipModelTest {
         "VOTER, SNAPSHOT_FORGETS_OUT",
         "VOTER, PASSED_WITHOUT_CALL",
         "WIPED_VOTER, IN_ADMITS_ALL_DIRECTORIES",
+        "WIPED_VOTER, SUCCESSOR_IGNORED",
         "LEARNER, FORMER_MEMBER_IGNORED",
         "OLD_VOTER, OUT_BEFORE_SWITCH"
     })
