@@ -26,4 +26,14 @@ public interface NodeAwareStateMachine extends StateMachine {
     default List<String> problems() {
         return List.of();
     }
+
+    /**
+     * Returns false if this node must get no requests of the application. The node then fails {@link PaxosNode#isReady}
+     * and its probes, so a rolling deployment stops. It still votes, leads and serves calls, and
+     * {@link PaxosNode#awaitReady} still returns. Give the reason in {@link #problems}. Any thread may call this
+     * method, and it must not block. An exception counts as false.
+     */
+    default boolean acceptsTraffic() {
+        return true;
+    }
 }

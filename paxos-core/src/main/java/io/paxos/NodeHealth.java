@@ -8,7 +8,10 @@ public interface NodeHealth {
     /** Whether the node is running. A node that was closed or has failed must be restarted. */
     boolean isLive();
 
-    /** Whether a command submitted now is likely to succeed: see {@link PaxosNode#awaitReady}. */
+    /**
+     * Whether a command submitted now is likely to succeed: see {@link PaxosNode#awaitReady}. The state machine must
+     * also {@linkplain NodeAwareStateMachine#acceptsTraffic accept traffic}.
+     */
     boolean isReady();
 
     /**

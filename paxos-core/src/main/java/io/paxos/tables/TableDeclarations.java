@@ -2,15 +2,23 @@
 package io.paxos.tables;
 
 import io.paxos.internal.tables.batch.RowSource;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Compares the tables of the code with what the cluster has stored about them. Thread-safe. */
 final class TableDeclarations {
+    final RefusedTables refusals;
+
     private final Consumer<TableJob> onUnfinished;
 
-    /** @param onUnfinished receives the work that a used table still needs, again and again. It must not block */
     TableDeclarations(Consumer<TableJob> onUnfinished) {
+        this(onUnfinished, () -> false);
+    }
+
+    /** @param onUnfinished receives the work that a used table still needs, again and again. It must not block */
+    TableDeclarations(Consumer<TableJob> onUnfinished, BooleanSupplier hasStartedRecently) {
         this.onUnfinished = onUnfinished;
+        this.refusals = new RefusedTables(hasStartedRecently);
     }
 
     /** @throws TableException if the table cannot be used */
@@ -19,9 +27,10 @@ final class TableDeclarations {
         try {
             open = new OpenTable<>(table, rows);
         } catch (TableException refused) {
-            onRefusal(refused);
+            onRefusal(table, refused);
             throw refused;
         }
+        refusals.onFit(open);
         if (open.exists && !open.fit.endsRollback) {
             open.fit.jobs.forEach(onUnfinished);
         }
@@ -29,9 +38,11 @@ final class TableDeclarations {
     }
 
     /** A drop continues also if its caller has crashed, and only calls that never block use the table. */
-    private void onRefusal(TableException refused) {
+    private void onRefusal(Table<?, ?> table, TableException refused) {
         if (refused.awaited != null) {
             onUnfinished.accept(refused.awaited);
+        } else {
+            refusals.onRefusal(table);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.paxos.Outcome;
 import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
 import io.paxos.internal.base.AllowedRange;
+import io.paxos.internal.tables.runtime.ReadCaptures;
 import io.paxos.internal.tables.runtime.TableRuntime;
 import io.paxos.internal.tables.state.BatchSender;
 import io.paxos.internal.tables.state.TableLimits;
@@ -18,6 +19,7 @@ import io.paxos.model.Entry;
 import java.io.DataInput;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -43,6 +45,8 @@ public final class TableMachine implements NodeAwareStateMachine {
     private final long heapBytes = Runtime.getRuntime().maxMemory();
     final TableReplica replica = new TableReplica(heapBytes);
     private final CompletableFuture<TableRuntime> started = new CompletableFuture<>();
+    private final TableDeclarations declarations = new TableDeclarations(
+            job -> tables().upkeep.start(job), () -> tables().runtime().hasStartedRecently());
 
     private long bytesMax = heapBytes / HEAP_DIVISOR;
     private Duration requestRetention = Duration.ofHours(1);
@@ -85,6 +89,16 @@ public final class TableMachine implements NodeAwareStateMachine {
         return this;
     }
 
+    /**
+     * Names the tables of this build before their first use. The node is not ready while the cluster refuses one, so a
+     * rolling deployment stops at its first node. If several have the same name, one of them must fit. You may also
+     * call this after the start. Spring calls it for beans, and for the constants in their classes.
+     */
+    public TableMachine declare(Table<?, ?>... used) {
+        declarations.refusals.declare(List.of(used));
+        return this;
+    }
+
     private void requireUnstarted() {
         checkState(tables == null, "a node has already started with this TableMachine");
     }
@@ -107,7 +121,7 @@ public final class TableMachine implements NodeAwareStateMachine {
             }
             return tables().runtime();
         };
-        return new Tables(runtime, started, runsTwice);
+        return new Tables(runtime, started, declarations, runsTwice);
     }
 
     @Override
@@ -115,7 +129,7 @@ public final class TableMachine implements NodeAwareStateMachine {
         requireUnstarted();
         var sender = new BatchSender(node.node().number(), bytesMax, requestRetention.toMillis());
         var runtime = new TableRuntime(node, replica, sender);
-        tables = new Tables(() -> runtime, started, runsTwice);
+        tables = new Tables(() -> runtime, started, declarations, runsTwice);
         runtime.start();
         started.complete(runtime);
     }
@@ -129,7 +143,26 @@ public final class TableMachine implements NodeAwareStateMachine {
 
     @Override
     public List<String> problems() {
-        return started.isDone() ? started.join().problems() : List.of();
+        List<String> problems = new ArrayList<>(started.isDone() ? started.join().problems() : List.of());
+        findRefusals().forEach(refusal -> problems.add(refusal.reason()));
+        return problems;
+    }
+
+    /** Returns false while a table refuses a build that is being deployed. See {@code docs/one-log/schema.md}. */
+    @Override
+    public boolean acceptsTraffic() {
+        return findRefusals().stream().noneMatch(RefusedTables.Refusal::endsReadiness);
+    }
+
+    private List<RefusedTables.Refusal> findRefusals() {
+        if (!started.isDone() || declarations.refusals.isEmpty()) {
+            return List.of();
+        }
+        TableRuntime runtime = started.join();
+        boolean isCurrent = runtime.node().status().isReady();
+        try (ReadCaptures.OpenCapture state = runtime.reads().open()) {
+            return declarations.refusals.findIn(state, isCurrent);
+        }
     }
 
     @Override

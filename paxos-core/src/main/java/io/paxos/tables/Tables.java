@@ -51,24 +51,26 @@ public final class Tables {
     private final Supplier<TableRuntime> runtimes;
     private final CompletableFuture<TableRuntime> started;
     final TableUpkeep upkeep = new TableUpkeep(this);
-    final TableDeclarations declarations = new TableDeclarations(upkeep::start);
+    final TableDeclarations declarations;
     final boolean runsTwice;
 
     /** Null for the timeout of the node. */
     private final @Nullable Duration ownTimeout;
 
     /** @param runtimes returns the same runtime each time, and may first start its node */
-    Tables(Supplier<TableRuntime> runtimes, CompletableFuture<TableRuntime> started, boolean runsTwice) {
-        this(runtimes, started, runsTwice, null);
+    Tables(Supplier<TableRuntime> runtimes, CompletableFuture<TableRuntime> started, TableDeclarations declarations, boolean runsTwice) {
+        this(runtimes, started, declarations, runsTwice, null);
     }
 
     private Tables(
             Supplier<TableRuntime> runtimes,
             CompletableFuture<TableRuntime> started,
+            TableDeclarations declarations,
             boolean runsTwice,
             @Nullable Duration ownTimeout) {
         this.runtimes = runtimes;
         this.started = started;
+        this.declarations = declarations;
         this.runsTwice = runsTwice;
         this.ownTimeout = ownTimeout;
     }
@@ -102,7 +104,7 @@ public final class Tables {
      */
     public Tables withTimeout(Duration limit) {
         AllowedRange.require("timeout", limit, Duration.ofMillis(1), Duration.ofDays(1));
-        return new Tables(runtimes, started, runsTwice, limit);
+        return new Tables(runtimes, started, declarations, runsTwice, limit);
     }
 
     /**

@@ -70,12 +70,13 @@ public final class LocalNode implements PaxosNode, StartsAtFirstUse {
     public static LocalNode prepare(CheckedConfiguration configuration) {
         var start = new DeferredStart<>(() -> RunningNode.start(configuration), configuration.transport()::close);
         var node = new LocalNode(configuration, start);
-        start.whenStarted(running -> node.introduceToMachine(running.runtime()));
+        start.whenStarted(running -> node.introduceToMachine(running));
         return node;
     }
 
     /** Makes the calls of {@link NodeAwareStateMachine}, if the state machine is one. */
-    private void introduceToMachine(NodeRuntime runtime) {
+    private void introduceToMachine(RunningNode running) {
+        NodeRuntime runtime = running.runtime();
         if (configuration.stateMachine() instanceof NodeAwareStateMachine machine) {
             try {
                 machine.onStart(this);
@@ -85,6 +86,15 @@ public final class LocalNode implements PaxosNode, StartsAtFirstUse {
             }
             runtime.runAtEnd(() -> machine.onEnd(endOf(runtime, Objects.requireNonNull(runtime.stopOutcome()))));
             runtime.tasks().include(MonitoredTask.STATE_MACHINE, () -> problemsOf(machine));
+            running.requireForReadiness(() -> acceptsTraffic(machine));
+        }
+    }
+
+    private static boolean acceptsTraffic(NodeAwareStateMachine machine) {
+        try {
+            return machine.acceptsTraffic();
+        } catch (RuntimeException thrown) {
+            return false;
         }
     }
 

@@ -49,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,7 @@ public final class RunningNode implements RunningServer {
     private final StatusSource statusSource;
     private final Semaphore watchCapacity = new Semaphore(NodeWatch.WATCHES_MAX);
     private volatile MachineServices machineServices = MachineServices.NONE;
+    private volatile BooleanSupplier acceptsTraffic = () -> true;
 
     public RunningNode(CheckedConfiguration configuration, StartedLog started, boolean isHosted) {
         this.isHosted = isHosted;
@@ -113,6 +115,11 @@ public final class RunningNode implements RunningServer {
 
     public void attach(MachineServices services) {
         machineServices = services;
+    }
+
+    /** Adds a condition to the readiness in the health. The status, and so the protocol, ignores it. */
+    void requireForReadiness(BooleanSupplier condition) {
+        acceptsTraffic = condition;
     }
 
     public MachineServices machineServices() {
@@ -338,7 +345,7 @@ public final class RunningNode implements RunningServer {
                     MemberChecks.of(configuration).unreachableLearners(status.membership())));
         }
         problems.addAll(isLive ? runtime.autoJoinProblems() : List.of());
-        return new HealthReport(isLive, status.isReady(), problems);
+        return new HealthReport(isLive, status.isReady() && acceptsTraffic.getAsBoolean(), problems);
     }
 
     /**

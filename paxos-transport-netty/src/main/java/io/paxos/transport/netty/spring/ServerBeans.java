@@ -24,7 +24,9 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
@@ -161,6 +163,17 @@ final class ServerBeans {
         }
         server.ifAvailable(_ -> {}); // Spring then closes the users of the tables before the node.
         return machine.tablesAfter(lifecycle::startServer);
+    }
+
+    /** A node gets no request before it is ready, so the first use of a table would come too late for a deployment. */
+    @Bean
+    @Lazy(false)
+    SmartInitializingSingleton paxosTableConstants(ObjectProvider<StateMachine> machines, ListableBeanFactory all) {
+        return () -> {
+            if (machines.getIfUnique() instanceof TableMachine machine) {
+                machine.declare(TableConstants.findIn(all));
+            }
+        };
     }
 
     /** A temporary member ignores the properties that concern its place in a real cluster. */

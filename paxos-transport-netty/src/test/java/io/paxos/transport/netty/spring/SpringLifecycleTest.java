@@ -22,6 +22,7 @@ import io.paxos.StateMachine;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.micrometer.PaxosMetrics;
 import io.paxos.model.Entry;
+import io.paxos.tables.Table;
 import io.paxos.tables.TableMachine;
 import io.paxos.tables.Tables;
 import io.paxos.tables.WorkQueue;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeansException;
 import org.springframework.boot.ExitCodeGenerator;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationEventPublisher;
@@ -250,6 +252,45 @@ class SpringLifecycleTest extends SpringFixture {
 
         assertFalse(user.hasStartedNode);
         assertEquals(runs, calls.get());
+    }
+
+    static final class WithConstant {
+        static final Table<String, Long> JOBS = Table.of("jobs", String.class, Codec.LONG);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBuildThatDoesNotFitIsNotReadyBeforeItsFirstRequest(boolean isBean) {
+        var earlier = new TableMachine();
+        try (PaxosNode node = PaxosNode.builder()
+                .cluster("bank")
+                .node("n1")
+                .voters("n1")
+                .directory(home.resolve("data"))
+                .autoJoin(true)
+                .transport(NettyTransport.builder().bind("127.0.0.1", 0).build())
+                .stateMachine(earlier)
+                .start()) {
+            eventually("the switch of formats", RunningServers.of(node)::usesNewFormats);
+            earlier.tables().update(rows -> rows.put(Table.of("jobs", Integer.class, Codec.LONG), 0, 5L));
+        }
+        context.registerBean(StateMachine.class, TableMachine::new);
+        if (isBean) {
+            context.registerBean(Table.class, () -> Table.of("jobs", String.class, Codec.LONG));
+        } else {
+            context.registerBean(WithConstant.class);
+        }
+        start();
+        AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+        PaxosNode node = context.getBean(PaxosNode.class);
+        node.awaitReady(TIMEOUT);
+        var availability = context.getBean(ApplicationAvailability.class);
+
+        assertEquals(ReadinessState.REFUSING_TRAFFIC, availability.getReadinessState());
+        assertTrue(node.health().toString().contains("the code declares jobs with the key"));
+
+        context.getBean(Tables.class).drop("first", "jobs");
+        eventually("the readiness", () -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
     }
 
     /** Its handler returns only after the context has begun to close. */
