@@ -100,8 +100,35 @@ final class OpenTable<K, V> implements IndexedRows.Refusals {
         return new IndexedRows(update, fit.stored, this);
     }
 
+    /**
+     * Returns whether this build converts an indexed field, and no migration has begun that. Each writer computes the
+     * entries from the stored JSON, so the new index needs all rows converted, and old code could use none of them.
+     */
+    boolean awaitsMigration() {
+        return exists && !fit.converted.isEmpty();
+    }
+
+    /** @throws TableException if only a migration may add this build's declarations to the catalog */
+    void requireWritable() {
+        if (awaitsMigration()) {
+            confirmCatalog(source, table);
+            throw new TableException(
+                    TableException.Reason.INCOMPATIBLE,
+                    "this code converts a field of " + fit.planned.describe(fit.converted.getFirst())
+                            + ", which takes the whole table from old code. To accept that, call Tables.migrate with a"
+                            + " new name and this table at the start. To keep old code serving, add a field with the"
+                            + " new type, write both, and then remove the former one");
+        }
+    }
+
     /** Creates the table, and adds this build's fields and indexes to its catalog. Returns whether it has written. */
     boolean record(UpdateAttempt update) {
+        requireWritable();
+        return recordWithConversions(update);
+    }
+
+    /** Like {@link #record}, and also begins the conversion of an indexed field. */
+    boolean recordWithConversions(UpdateAttempt update) {
         boolean writesCatalog = !fit.isRecorded() && FunctionScope.usesNewFormats();
         if (writesCatalog) {
             CatalogRow.write(update, withDeclaredIndexes());
@@ -150,13 +177,9 @@ final class OpenTable<K, V> implements IndexedRows.Refusals {
         }
         confirmCatalog(source, table);
         requireCurrent(index);
+        requireWritable();
         if (isEmpty()) {
             return null;
-        }
-        if (fit.endsRollback && !(source instanceof UpdateAttempt)) {
-            throw new TableException(
-                    TableException.Reason.NOT_READY,
-                    index + " needs a conversion of all rows, which no read begins; call Tables.awaitIndex");
         }
         throw TableJob.notBuilt(index);
     }

@@ -53,9 +53,10 @@ final class RefusedTables {
         }
     }
 
-    void onFit(OpenTable<?, ?> open) {
-        if (open.exists && !fitted.contains(open.table) && fitted.size() < TABLES_MAX) {
-            fitted.add(open.table);
+    /** Receives only tables that exist, because any declaration fits the others. */
+    void onFit(Table<?, ?> table) {
+        if (!fitted.contains(table) && fitted.size() < TABLES_MAX) {
+            fitted.add(table);
         }
     }
 
@@ -82,8 +83,9 @@ final class RefusedTables {
         for (Table<?, ?> table : suspect.declarations) {
             try {
                 OpenTable<?, ?> open = new OpenTable<>(table, state);
-                if (isCurrent) {
-                    onFit(open);
+                open.requireWritable();
+                if (isCurrent && open.exists) {
+                    onFit(table);
                 }
                 return null;
             } catch (TableException refused) {

@@ -127,7 +127,10 @@ public final class Table<K, V> {
     /**
      * Returns the same table for code that has changed the type of a field. It converts the former values as it reads
      * them, and writes the new type. Old code refuses such a row. Keep the declaration until
-     * {@link Tables#migrate(String, Table)} has converted all rows. The first write drops each index on the old values.
+     * {@link Tables#migrate(String, Table)} has converted all rows.
+     *
+     * <p>If an index has the field, its conversion takes the whole table from old code. So this code cannot write the
+     * table, or scan a new index, until that migration has begun.
      *
      * @param field the present name, or a path such as {@code address.zip}
      * @param formerType must differ from the present type. For several changes of one field, begin with the oldest

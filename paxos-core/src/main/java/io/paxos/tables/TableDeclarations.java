@@ -30,8 +30,10 @@ final class TableDeclarations {
             onRefusal(table, refused);
             throw refused;
         }
-        refusals.onFit(open);
-        if (open.exists && !open.fit.endsRollback) {
+        if (open.awaitsMigration()) {
+            refusals.onRefusal(table);
+        } else if (open.exists) {
+            refusals.onFit(table);
             open.fit.jobs.forEach(onUnfinished);
         }
         return open;

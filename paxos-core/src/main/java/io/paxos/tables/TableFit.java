@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The result of comparing one {@link Table} with one state of its catalog. Immutable. */
@@ -40,8 +41,8 @@ final class TableFit {
     /** The background work that this table needs. */
     final List<TableJob> jobs = new ArrayList<>();
 
-    /** Whether this build's first write converts an indexed field. Old code then cannot use the table. */
-    final boolean endsRollback;
+    /** The indexes on the fields that this build is the first to convert. Old code then cannot use the table. */
+    final List<IndexDefinition> converted;
 
     private final byte @Nullable [] bytes;
     private final Map<Index<?, ?>, IndexDefinition> definitions = new LinkedHashMap<>();
@@ -77,13 +78,22 @@ final class TableFit {
                 .map(StoredIndex::definition)
                 .filter(definition -> definition.hasTextRules() && !definitions.containsValue(definition))
                 .toList();
-        this.endsRollback = planned.row().countConversions() > stored.row().countConversions()
-                && (!planned.indexes().equals(stored.indexes())
-                        || missing.stream().anyMatch(IndexDefinition::hasConvertedField));
+        this.converted = planned.row().countConversions() > stored.row().countConversions()
+                ? findConverted(stored, planned, missing)
+                : List.of();
         this.isRecorded = missing.isEmpty() && planned.equals(stored);
         if (!stored.indexes().stream().allMatch(StoredIndex::isMaintained)) {
             jobs.add(TableJob.cleaning(table.name()));
         }
+    }
+
+    private static List<IndexDefinition> findConverted(Catalog stored, Catalog planned, List<IndexDefinition> missing) {
+        Stream<IndexDefinition> ending = stored.indexes().stream()
+                .filter(StoredIndex::isMaintained)
+                .map(StoredIndex::definition)
+                .filter(planned::isSuperseded);
+        return Stream.concat(ending, missing.stream().filter(IndexDefinition::hasConvertedField))
+                .toList();
     }
 
     private void add(Index<?, ?> index, IndexDefinition definition) {

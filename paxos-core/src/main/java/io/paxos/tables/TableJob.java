@@ -53,9 +53,7 @@ record TableJob(String name, @Nullable Index<?, ?> index, BiFunction<Rows, PageS
     }
 
     static <K, V> TableJob migrating(String name, Table<K, V> table, BiConsumer<Rows, Map.Entry<K, V>> function) {
-        checkArgument(!name.isBlank(), "the name of a migration is blank");
-        byte[] encoded = CallFailures.requireSize(
-                "the name of a migration", OrderedText.encode(name), TableLimits.KEY_BYTES_MAX);
+        byte[] encoded = encodeMigration(name);
         return new TableJob("the migration " + name, null, (rows, start) -> {
             OpenTable<K, V> open = rows.use(table);
             return RowPages.visit(
@@ -65,6 +63,24 @@ record TableJob(String name, @Nullable Index<?, ?> index, BiFunction<Rows, PageS
                     start,
                     row -> function.accept(rows, Map.entry(table.decodeKey(row.key()), rows.decode(open, row))));
         });
+    }
+
+    private static byte[] encodeMigration(String name) {
+        checkArgument(!name.isBlank(), "the name of a migration is blank");
+        return CallFailures.requireSize("the name of a migration", OrderedText.encode(name), TableLimits.KEY_BYTES_MAX);
+    }
+
+    /**
+     * Begins the conversion of an indexed field, and returns whether it has written. A finished migration begins none,
+     * because its call stays in the code of later builds.
+     */
+    static boolean beginConversion(Rows rows, String migration, Table<?, ?> table) {
+        UpdateAttempt update = rows.requireUpdate();
+        var _ = CatalogRow.read(update, table.prefix);
+        OpenTable<?, ?> open = rows.use(table);
+        return open.awaitsMigration()
+                && !RowPages.isFinished(update, CatalogKeys.migrationOf(open.prefix, encodeMigration(migration)))
+                && open.recordWithConversions(update);
     }
 
     static <K, V> TableJob building(Index<K, V> index) {

@@ -147,11 +147,24 @@ final class TableUpkeep {
     private static <K, V> boolean isUsable(Rows rows, Index<K, V> index) {
         OpenTable<K, V> open = rows.use(index.table);
         open.requireCurrent(index);
-        return !open.exists || open.fit.isReady(index);
+        if (!open.exists || open.fit.isReady(index)) {
+            return true;
+        }
+        open.requireWritable();
+        return false;
     }
 
     void migrate(TableJob migration) {
         requireSwitch(migration.name());
+        run(migration);
+    }
+
+    /** Writes each row again. Only this call begins the conversion of an indexed field. */
+    <K, V> void convert(String name, Table<K, V> table) {
+        TableJob migration =
+                TableJob.migrating(name, table, (rows, row) -> rows.put(table, row.getKey(), row.getValue()));
+        requireSwitch(migration.name());
+        var _ = tables.<Boolean>update(rows -> TableJob.beginConversion(rows, name, table));
         run(migration);
     }
 
@@ -194,6 +207,7 @@ final class TableUpkeep {
     <K, V> long check(Table<K, V> table) {
         long count = tables.read(rows -> {
             OpenTable<K, V> open = rows.use(table);
+            open.requireWritable();
             RowSource.Cursor all = rows.source().scan(KeySpan.startingWith(open.prefix), false);
             long passed = 0;
             for (StoredRow row = all.next(); row != null; row = all.next()) {

@@ -256,9 +256,12 @@ public final class Tables {
         upkeep.migrate(TableJob.migrating(name, table, Objects.requireNonNull(function, "function")));
     }
 
-    /** Like {@link #migrate(String, Table, BiConsumer)}. It writes each row again, which stores its conversions. */
+    /**
+     * Like {@link #migrate(String, Table, BiConsumer)}. It writes each row again, which stores its conversions. Only
+     * this call begins the {@linkplain Table#converting conversion} of an indexed field.
+     */
     public <K, V> void migrate(String name, Table<K, V> table) {
-        migrate(name, table, (rows, row) -> rows.put(table, row.getKey(), row.getValue()));
+        upkeep.convert(name, table);
     }
 
     /**

@@ -35,6 +35,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Deployments that could lose data without an error. Each call of {@link #table} stands for another build. */
 @Timeout(300)
@@ -250,6 +252,7 @@ class DeploymentsTest {
         Table<Integer, Timed> timed = timed();
         var _ = timed.unique("due");
         put(old, 0, new Job(5));
+        assertEquals(true, withoutJobs(rows -> TableJob.beginConversion(rows, "due", timed)));
 
         assertRefused(DUPLICATE, "on due", () -> put(timed, 1, new Timed(Instant.ofEpochMilli(5))));
     }
@@ -271,26 +274,64 @@ class DeploymentsTest {
         assertEquals(PageEnd.Kind.DONE, buildPage(byEmail, 50));
     }
 
-    @Test
-    void aReadBeginsNoConversionButAWriteDoes() {
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void onlyItsMigrationBeginsTheConversionOfAnIndexedField(boolean isOldIndexed, boolean isNewIndexed) {
         Table<Integer, Job> old = table(Job.class);
-        var _ = old.index("due");
+        Index<Integer, Job> byMillis = isOldIndexed ? old.index("due") : null;
         put(old, 0, new Job(5));
+        tables.migrate("earlier", old);
         Table<Integer, Timed> timed = timed();
-        Index<Integer, Timed> byTime = timed.index("due");
+        Index<Integer, Timed> byTime = isNewIndexed ? timed.index("due") : null;
         Set<String> jobs = ConcurrentHashMap.newKeySet();
         var declarations = new TableDeclarations(job -> jobs.add(job.name()));
+        String refusal = "converts a field of the index of " + name + " on due";
 
         tables.read(rows -> new Rows(declarations, rows.source(), _ -> {}).get(timed, 0));
+        tables.migrate("earlier", timed);
         assertEquals(Set.of(), jobs);
-        assertRefused(
-                NOT_READY,
-                "call Tables.awaitIndex",
-                () -> tables.read(rows -> rows.scan(byTime).keys()));
-        put(old, 0, new Job(6));
+        assertRefused(INCOMPATIBLE, refusal, () -> put(timed, 1, new Timed(Instant.EPOCH)));
+        assertRefused(INCOMPATIBLE, refusal, () -> tables.check(timed));
+        if (byTime != null) {
+            assertRefused(INCOMPATIBLE, refusal, () -> tables.awaitIndex(byTime));
+            assertRefused(INCOMPATIBLE, refusal, () -> tables.read(rows -> rows.scan(byTime).keys()));
+            assertRefused(INCOMPATIBLE, refusal, () -> tables.update(rows -> rows.scan(byTime).keys()));
+        }
+        put(old, 1, new Job(4));
+        assertEquals(new Job(5), get(old, 0));
+        if (byMillis != null) {
+            assertEquals(List.of(1, 0), tables.read(rows -> rows.scan(byMillis).keys()));
+        }
 
-        tables.update(rows -> new Rows(declarations, rows.source(), _ -> {}).put(timed, 1, new Timed(Instant.EPOCH)));
-        assertTrue(jobs.contains("building " + byTime), jobs::toString);
+        tables.migrate("due", timed);
+
+        put(timed, 2, new Timed(Instant.EPOCH));
+        assertEquals(3, tables.check(timed));
+        if (byTime != null) {
+            assertEquals(List.of(2, 1, 0), tables.read(rows -> rows.scan(byTime).keys()));
+        }
+    }
+
+    @Test
+    void aNewTableNeedsNoMigrationForItsConversion() {
+        Table<Integer, Timed> timed = timed();
+        Index<Integer, Timed> byTime = timed.index("due");
+
+        put(timed, 0, new Timed(Instant.EPOCH));
+
+        assertEquals(List.of(0), tables.read(rows -> rows.scan(byTime).keys()));
+    }
+
+    @Test
+    void aMigrationBeginsTheConversionOfATableWithoutRows() {
+        put(table(Job.class), 0, new Job(5));
+        tables.update(rows -> rows.delete(table(Job.class), 0));
+        Table<Integer, Timed> timed = timed();
+        var _ = timed.index("due");
+
+        tables.migrate("due", timed);
+
+        put(timed, 0, new Timed(Instant.EPOCH));
     }
 
     @Test

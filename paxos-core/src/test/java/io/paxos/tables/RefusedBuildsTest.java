@@ -99,6 +99,19 @@ class RefusedBuildsTest {
     }
 
     @Test
+    void aBuildThatConvertsAnIndexedFieldIsNotReadyUntilItMigrates() {
+        Table<Integer, Timed> timed =
+                Table.of("jobs", Integer.class, Timed.class).converting("due", Long.class, Instant::ofEpochMilli);
+        var _ = timed.index("due");
+
+        assertRefused(INCOMPATIBLE, "Tables.migrate", () -> on(2).update(rows -> rows.put(timed, 1, new Timed("b", null))));
+        assertUnready(2, "converts a field of the index of jobs on due");
+
+        on(2).migrate("due", timed);
+        awaitReady(2);
+    }
+
+    @Test
     void oldCodeStaysReadyIfItRefusesAConvertedRow() {
         Table<Integer, Timed> timed =
                 Table.of("jobs", Integer.class, Timed.class).converting("due", Long.class, Instant::ofEpochMilli);

@@ -291,6 +291,7 @@ class SchemaChangesTest {
         fill(on(1), old, 3, key -> job(-key));
         Index<Integer, Timed> byTime = timed().index("due");
 
+        on(2).migrate("due", byTime.table);
         on(2).awaitIndex(byTime);
 
         assertEquals(
@@ -313,6 +314,7 @@ class SchemaChangesTest {
         String earlier = on(1).read(rows -> rows.scan(byMillis).page(null, 1)).next();
         Index<Integer, Timed> byTime = timed().index("due");
 
+        on(2).migrate("due", byTime.table);
         on(2).awaitIndex(byTime);
 
         assertThrows(

@@ -115,6 +115,8 @@ final class IndexRun {
             call(tables, rows -> beginDrop(rows, "drop " + seed));
         } else if (kind < 8 && percent >= 30) {
             start(tables, newest(percent).migration());
+        } else if (kind >= 75 && build.equals(converting)) {
+            beginConversion(tables);
         } else if (kind < 25 && !build.equals(renamed)) {
             call(tables, build::compare);
         } else {
@@ -124,6 +126,10 @@ final class IndexRun {
                 }
             });
         }
+    }
+
+    private void beginConversion(SimulatedTables tables) {
+        submit(tables, rows -> TableJob.beginConversion(rows, "euros", converting.table()), end -> {});
     }
 
     private SimulatedBuild<?> newest(int percent) {
@@ -211,6 +217,9 @@ final class IndexRun {
             SimulatedNode node = run.cluster.drawNode(random);
             if (node.isUp() && !node.isWitness() && node.mustServeClients()) {
                 SimulatedTables tables = run.tablesOf(node);
+                if (converts) {
+                    beginConversion(tables);
+                }
                 start(tables, build.migration());
                 call(tables, build::deleteDuplicates);
                 call(

@@ -49,6 +49,10 @@ public final class RowPages {
         return new PageEnd(PageEnd.Kind.ADVANCED, progress);
     }
 
+    public static boolean isFinished(RowSource source, byte[] progressKey) {
+        return Arrays.equals(source.get(progressKey), FINISHED);
+    }
+
     /** Returns the rows that a job has not visited yet. The progress is null or empty before its first page. */
     public static RowSource.Cursor rowsAfter(RowSource source, byte[] prefix, byte @Nullable [] progress) {
         KeySpan rest = KeySpan.startingWith(prefix);
