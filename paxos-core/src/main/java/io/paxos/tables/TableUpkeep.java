@@ -13,6 +13,7 @@ import io.paxos.internal.tables.runtime.BackgroundJobs;
 import io.paxos.internal.tables.runtime.PagedRuns;
 import io.paxos.internal.tables.runtime.WaitLimit;
 import io.paxos.internal.tables.state.KeySpan;
+import io.paxos.internal.tables.state.RowKeys;
 import io.paxos.internal.tables.state.StoredRow;
 import java.util.List;
 import java.util.Objects;
@@ -202,6 +203,13 @@ final class TableUpkeep {
         }
         CatalogRow.write(rows.requireUpdate(), changed);
         return true;
+    }
+
+    boolean exists(Table<?, ?> table) {
+        return tables.read(rows -> {
+            byte[] prefix = CatalogRow.read(rows.source(), table.prefix).prefix();
+            return rows.source().get(RowKeys.declarationOf(prefix)) != null;
+        });
     }
 
     <K, V> long check(Table<K, V> table) {

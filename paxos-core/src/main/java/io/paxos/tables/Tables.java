@@ -297,6 +297,11 @@ public final class Tables {
         return upkeep.drop(label, table);
     }
 
+    /** Returns whether a table with this name has had a write since its last drop. It need not fit this code. */
+    public boolean exists(Table<?, ?> table) {
+        return upkeep.exists(table);
+    }
+
     /**
      * Checks that this code can read and update each row, and {@linkplain #awaitIndex awaits} the declared indexes.
      *

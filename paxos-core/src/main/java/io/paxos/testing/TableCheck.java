@@ -64,24 +64,46 @@ public final class TableCheck implements AutoCloseable {
     /**
      * Calls {@link Tables#check} for each table, and returns the number of their rows.
      *
-     * @throws AssertionError with the first problem of each table
+     * @throws AssertionError with the first problem of each table. A table that the copy lacks is one, because its
+     *     name may be misspelled. Pass a new table to {@link #assertNew}
      */
     public long assertFits(Table<?, ?>... tables) {
         long rows = 0;
-        List<TableException> problems = new ArrayList<>();
+        List<Throwable> problems = new ArrayList<>();
         for (Table<?, ?> table : tables) {
             try {
-                rows += tables().check(table);
+                if (tables().exists(table)) {
+                    rows += tables().check(table);
+                } else {
+                    problems.add(new AssertionError("the backup has no table " + table
+                            + "; correct the name, or rehearse its rename. If the table is new, call assertNew"));
+                }
             } catch (TableException misfit) {
                 problems.add(misfit);
             }
         }
         if (!problems.isEmpty()) {
             throw new AssertionError(
-                    problems.stream().map(TableException::getMessage).collect(Collectors.joining("\n")),
+                    problems.stream().map(Throwable::getMessage).collect(Collectors.joining("\n")),
                     problems.getFirst());
         }
         return rows;
+    }
+
+    /**
+     * Checks the tables that the new build adds.
+     *
+     * @throws AssertionError if the copy already has a table with one of their names
+     * @throws TableException if a table's declarations do not fit its own record
+     */
+    public void assertNew(Table<?, ?>... tables) {
+        for (Table<?, ?> table : tables) {
+            if (tables().exists(table)) {
+                throw new AssertionError(
+                        "the backup already has the table " + table + "; call assertFits, or choose another name");
+            }
+            var _ = tables().check(table);
+        }
     }
 
     /** Stops the node, and deletes the copy. */

@@ -431,6 +431,26 @@ class SchemaChangesTest {
     }
 
     @Test
+    void theCheckOfABackupTellsAMisspelledTableFromANewOrEmptyOne(@TempDir Path home) throws Exception {
+        Table<Integer, Job> emptied = table(Job.class);
+        put(emptied, 0, job(0));
+        on(1).update(rows -> rows.delete(emptied, 0));
+        cluster.node(1).backup(home.resolve("backup"));
+        Table<Integer, Job> other = Table.of(name + "s", Integer.class, Job.class);
+
+        try (var check = TableCheck.of(home.resolve("backup"))) {
+            String missing = assertThrows(AssertionError.class, () -> check.assertFits(other)).getMessage();
+            assertTrue(missing.startsWith("the backup has no table " + other), missing);
+            check.assertNew(other);
+            assertEquals(0, check.assertFits(emptied));
+            assertThrows(AssertionError.class, () -> check.assertNew(emptied));
+
+            check.tables().rename(name, other.name());
+            assertEquals(0, check.assertFits(other));
+        }
+    }
+
+    @Test
     void aTestChecksANewBuildAgainstABackup(@TempDir Path home) throws Exception {
         record Narrow(String note, byte due) {}
         fill(on(1), table(Job.class), 3, key -> new Job("same", 100L * key));
