@@ -4,7 +4,8 @@ package io.paxos;
 /**
  * The command took effect, but its result is no longer stored. For example, the node skipped the command by installing
  * a snapshot, and snapshots keep only recent results. Or earlier results still wait for their callbacks, and this one
- * did not fit into the heap. Or it exceeds the {@code frameBytesMax} of a remote client.
+ * did not fit into the heap. Or it exceeds the {@code frameBytesMax} of a remote client. For tables, the result of a
+ * repeated request is stored, but this code cannot decode it.
  */
 public final class ResultGoneException extends PaxosException {
 
@@ -13,6 +14,11 @@ public final class ResultGoneException extends PaxosException {
     /** Creates the exception with its fixed message. */
     public ResultGoneException() {
         super("the command was applied, but its result is no longer stored");
+    }
+
+    /** Creates the exception for a stored result that is unusable for the given cause. */
+    public ResultGoneException(String message, Throwable cause) {
+        super(message, cause);
     }
 
     /** Returns true, because the command was applied. */

@@ -3,8 +3,8 @@ package io.paxos.tables;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
-import io.paxos.Outcome;
-import io.paxos.PaxosException;
+import io.paxos.ResultGoneException;
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.base.Sha256;
 import io.paxos.internal.tables.batch.CallFailures;
 import io.paxos.internal.tables.batch.UpdateAttempt;
@@ -15,7 +15,6 @@ import io.paxos.internal.tables.state.TableLimits;
 import io.paxos.typed.Codec;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
@@ -93,9 +92,11 @@ final class StoredRequest<R extends @Nullable Object> {
         try {
             return stored[hashEnd] == 0 ? null : results.decode(Arrays.copyOfRange(stored, hashEnd + 1, stored.length));
         } catch (IllegalArgumentException refused) {
-            PaxosException committed = CallFailures.of(new Outcome.DoneResultGone(Optional.empty()));
-            committed.initCause(refused);
-            throw committed;
+            throw new ResultGoneException(
+                    "an earlier request with this id has committed, but this code cannot decode its stored result;"
+                            + " repeat it with the result class or codec of that request: "
+                            + PlainText.oneLine(String.valueOf(refused.getMessage())),
+                    refused);
         }
     }
 }

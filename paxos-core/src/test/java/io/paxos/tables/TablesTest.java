@@ -440,6 +440,7 @@ class TablesTest {
                 ResultGoneException.class, () -> on(2).updateOnce(name, "", Account.class, rows -> new Account(1)));
 
         assertInstanceOf(IllegalArgumentException.class, gone.getCause());
+        assertTrue(gone.getMessage().matches(".*cannot decode its stored result.*Account.*"), gone.getMessage());
     }
 
     @Test
