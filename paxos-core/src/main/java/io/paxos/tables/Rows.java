@@ -161,11 +161,13 @@ public final class Rows {
      * @throws IllegalStateException in a read
      */
     public <T> String enqueue(WorkQueue<T> queue, T value) {
+        declarations.queueTypes.require(queue);
         return queue.enqueue(requireUpdate(), null, value, null);
     }
 
     /** Like {@link #enqueue(WorkQueue, Object)}, for an item that is due when a worker's clock reaches this time. */
     public <T> String enqueue(WorkQueue<T> queue, T value, Instant due) {
+        declarations.queueTypes.require(queue);
         return queue.enqueue(requireUpdate(), null, value, Objects.requireNonNull(due, "due"));
     }
 
@@ -176,6 +178,7 @@ public final class Rows {
      * @param id 1 to 256 bytes
      */
     public <T> String enqueue(WorkQueue<T> queue, String id, T value, Instant due) {
+        declarations.queueTypes.require(queue);
         return queue.enqueue(
                 requireUpdate(), Objects.requireNonNull(id, "id"), value, Objects.requireNonNull(due, "due"));
     }

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 /** Compares the tables of the code with what the cluster has stored about them. Thread-safe. */
 final class TableDeclarations {
     final RefusedTables refusals;
+    final QueueTypes queueTypes = new QueueTypes();
 
     private final Consumer<TableJob> onUnfinished;
 

@@ -320,6 +320,7 @@ public final class Tables {
      */
     public <T> QueueWorkers work(WorkQueue<T> queue, int threads, QueueWorkers.ItemHandler<T> handler) {
         FunctionScope.requireOutside();
+        declarations.queueTypes.require(queue);
         return QueueWorkers.startAfter(started, queue, threads, handler);
     }
 

@@ -46,16 +46,23 @@ public final class WorkQueue<T> {
 
     final QueueRows rows;
     final QueuePolicy policy;
+
+    /** Null if the values have a codec of the application. */
+    final @Nullable Class<T> jsonType;
+
     private final Codec<T> values;
 
     private WorkQueue(QueueRows rows, QueuePolicy policy, Codec<T> values) {
         this.rows = rows;
         this.policy = policy;
         this.values = Objects.requireNonNull(values, "values");
+        TableJson<T> json = JsonCodecs.formatOf(values);
+        this.jsonType = json == null ? null : json.type();
     }
 
     /**
-     * Declares a queue whose values are stored as {@linkplain Tables#json JSON}.
+     * Declares a queue whose values are stored as {@linkplain Tables#json JSON}. If one node enqueues or works with two
+     * classes under one name, the second call throws an {@link IllegalArgumentException}.
      *
      * @param name 1 to 100 ASCII letters, digits, dots, hyphens and underscores. A table may have the same name
      */

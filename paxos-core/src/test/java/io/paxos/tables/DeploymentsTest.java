@@ -12,6 +12,7 @@ import static io.paxos.tables.TableException.Reason.NOT_READY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
@@ -393,6 +394,18 @@ class DeploymentsTest {
         assertRefused(INCOMPATIBLE, "[email], and lacks the fields [address]", () -> firstItemAs(Renamed.class));
         assertEquals(new Shorter(List.of(new Aliased("ann"))), firstItemAs(Shorter.class));
         assertEquals(new Longer("hi", List.of(new Bare("ann")), null), firstItemAs(Longer.class));
+    }
+
+    @Test
+    void oneNodeRefusesASecondClassOfItemsForAQueue() {
+        WorkQueue<Job> second = WorkQueue.of(name, Job.class);
+        tables.update(rows -> rows.enqueue(WorkQueue.of(name, Bare.class), new Bare("ann")));
+
+        var refused = assertThrows(IllegalArgumentException.class, () -> tables.work(second, 1, _ -> {}));
+        assertThrows(IllegalArgumentException.class, () -> tables.update(rows -> rows.enqueue(second, new Job(0))));
+
+        assertTrue(refused.getMessage().matches(".*" + name + ".*Bare.*Job.*"), refused.getMessage());
+        tables.update(rows -> rows.enqueue(WorkQueue.of(name, Bare.class).attempts(3), new Bare("bo")));
     }
 
     @Test

@@ -70,6 +70,10 @@ public final class TableJson<T> {
         }
     }
 
+    public Class<T> type() {
+        return type;
+    }
+
     /** Returns the stored names and types of the fields. */
     public TypeOutline outline() {
         TypeOutline known = outline;
