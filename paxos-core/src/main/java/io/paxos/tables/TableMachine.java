@@ -143,7 +143,8 @@ public final class TableMachine implements NodeAwareStateMachine {
 
     @Override
     public List<String> problems() {
-        List<String> problems = new ArrayList<>(started.isDone() ? started.join().problems() : List.of());
+        List<String> problems =
+                new ArrayList<>(started.isDone() ? started.join().problems() : List.of());
         findRefusals().forEach(refusal -> problems.add(refusal.reason()));
         return problems;
     }

@@ -58,7 +58,11 @@ public final class Tables {
     private final @Nullable Duration ownTimeout;
 
     /** @param runtimes returns the same runtime each time, and may first start its node */
-    Tables(Supplier<TableRuntime> runtimes, CompletableFuture<TableRuntime> started, TableDeclarations declarations, boolean runsTwice) {
+    Tables(
+            Supplier<TableRuntime> runtimes,
+            CompletableFuture<TableRuntime> started,
+            TableDeclarations declarations,
+            boolean runsTwice) {
         this(runtimes, started, declarations, runsTwice, null);
     }
 

@@ -295,8 +295,14 @@ class DeploymentsTest {
         assertRefused(INCOMPATIBLE, refusal, () -> tables.check(timed));
         if (byTime != null) {
             assertRefused(INCOMPATIBLE, refusal, () -> tables.awaitIndex(byTime));
-            assertRefused(INCOMPATIBLE, refusal, () -> tables.read(rows -> rows.scan(byTime).keys()));
-            assertRefused(INCOMPATIBLE, refusal, () -> tables.update(rows -> rows.scan(byTime).keys()));
+            assertRefused(
+                    INCOMPATIBLE,
+                    refusal,
+                    () -> tables.read(rows -> rows.scan(byTime).keys()));
+            assertRefused(
+                    INCOMPATIBLE,
+                    refusal,
+                    () -> tables.update(rows -> rows.scan(byTime).keys()));
         }
         put(old, 1, new Job(4));
         assertEquals(new Job(5), get(old, 0));

@@ -104,7 +104,8 @@ class RefusedBuildsTest {
                 Table.of("jobs", Integer.class, Timed.class).converting("due", Long.class, Instant::ofEpochMilli);
         var _ = timed.index("due");
 
-        assertRefused(INCOMPATIBLE, "Tables.migrate", () -> on(2).update(rows -> rows.put(timed, 1, new Timed("b", null))));
+        assertRefused(
+                INCOMPATIBLE, "Tables.migrate", () -> on(2).update(rows -> rows.put(timed, 1, new Timed("b", null))));
         assertUnready(2, "converts a field of the index of jobs on due");
 
         on(2).migrate("due", timed);

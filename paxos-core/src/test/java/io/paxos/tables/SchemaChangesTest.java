@@ -439,7 +439,8 @@ class SchemaChangesTest {
         Table<Integer, Job> other = Table.of(name + "s", Integer.class, Job.class);
 
         try (var check = TableCheck.of(home.resolve("backup"))) {
-            String missing = assertThrows(AssertionError.class, () -> check.assertFits(other)).getMessage();
+            String missing = assertThrows(AssertionError.class, () -> check.assertFits(other))
+                    .getMessage();
             assertTrue(missing.startsWith("the backup has no table " + other), missing);
             check.assertNew(other);
             assertEquals(0, check.assertFits(emptied));
