@@ -20,7 +20,10 @@ final class QueueTypes {
         if (type == null) {
             return;
         }
-        Class<?> first = byName.computeIfAbsent(queue.name(), _ -> byName.size() < QUEUES_MAX ? type : null);
+        Class<?> first = byName.get(queue.name());
+        if (first == null && byName.size() < QUEUES_MAX) {
+            first = byName.putIfAbsent(queue.name(), type);
+        }
         if (first != null && !first.equals(type)) {
             throw new IllegalArgumentException("this node uses the queue " + queue + " for " + first.getName()
                     + ", and cannot also use it for " + type.getName() + "; give each queue its own name");

@@ -6,6 +6,7 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import io.paxos.ResultGoneException;
 import io.paxos.internal.base.PlainText;
 import io.paxos.internal.base.Sha256;
+import io.paxos.internal.json.TableJson;
 import io.paxos.internal.tables.batch.CallFailures;
 import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.codec.OrderedText;
@@ -90,7 +91,7 @@ final class StoredRequest<R extends @Nullable Object> {
                     "an earlier request had the same id, but another fingerprint; use a new id for a new request");
         }
         try {
-            return stored[hashEnd] == 0 ? null : results.decode(Arrays.copyOfRange(stored, hashEnd + 1, stored.length));
+            return stored[hashEnd] == 0 ? null : decode(Arrays.copyOfRange(stored, hashEnd + 1, stored.length));
         } catch (IllegalArgumentException refused) {
             throw new ResultGoneException(
                     "an earlier request with this id has committed, but this code cannot decode its stored result;"
@@ -98,5 +99,11 @@ final class StoredRequest<R extends @Nullable Object> {
                             + PlainText.oneLine(String.valueOf(refused.getMessage())),
                     refused);
         }
+    }
+
+    /** JSON would read the result of another class as a record whose fields are all null. */
+    private R decode(byte[] result) {
+        TableJson<@NonNull R> json = JsonCodecs.formatOf(results);
+        return json == null ? results.decode(result) : json.decodeUnlessRenamed(result);
     }
 }

@@ -444,6 +444,18 @@ class TablesTest {
     }
 
     @Test
+    void aStoredResultOfAnotherRecordIsNotReadAsNulls() {
+        record Receipt(String number) {}
+        record Refund(String reason) {}
+        on(1).updateOnce(name, "", Receipt.class, rows -> new Receipt("7"));
+
+        var gone = assertThrows(
+                ResultGoneException.class, () -> on(2).updateOnce(name, "", Refund.class, rows -> new Refund("a")));
+
+        assertTrue(gone.getMessage().contains("[number]"), gone.getMessage());
+    }
+
+    @Test
     void aFunctionThatOutlastsItsTimeoutOrItsCallerHasNoEffect() {
         var gate = new CompletableFuture<Void>();
         Function<Rows, Long> hanging = rows -> {
