@@ -24,6 +24,9 @@ public final class EpochList {
     /** Maximum number of epochs in a list. Its encoding fits into the smallest frame of a client. */
     public static final int EPOCHS_MAX = 128;
 
+    /** Number of later epochs from which a client replaces the list that it has kept. */
+    private static final int EPOCHS_BEFORE_RENEWAL = 16;
+
     /** The list of a log that has no epoch yet. */
     public static final EpochList EMPTY = new EpochList(false, new long[0], new long[0]);
 
@@ -119,6 +122,16 @@ public final class EpochList {
         }
         boolean isBeforeOneLog = (own >= 0 && !other.isPartial) || (theirs >= 0 && !isPartial);
         return isBeforeOneLog ? Match.DIFFERENT : Match.UNDECIDED;
+    }
+
+    /** Returns whether this list has dropped the epochs up to a slot, so that it cannot be compared there. */
+    public boolean hasDropped(long slot) {
+        return isPartial && !isEmpty() && slot < firstSlots[0];
+    }
+
+    /** Returns whether a client that compares at this slot should move to a later one, before it is dropped. */
+    public boolean isRenewalDue(long slot) {
+        return firstSlots.length - 1 - indexOf(slot) >= EPOCHS_BEFORE_RENEWAL;
     }
 
     /** Returns -1 if the slot precedes the listed epochs. Most callers ask for the last one. */

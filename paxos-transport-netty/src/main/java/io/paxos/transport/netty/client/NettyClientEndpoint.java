@@ -113,8 +113,11 @@ public final class NettyClientEndpoint implements AutoCloseable {
         int seconds = EndpointLimits.STALL_CHECK_SECONDS;
         Future<?> stallChecks = server.eventLoop()
                 .scheduleWithFixedDelay(context::closeStalledConnections, seconds, seconds, TimeUnit.SECONDS);
+        Future<?> epochPolls =
+                server.eventLoop().scheduleWithFixedDelay(context::pollEpochs, seconds, seconds, TimeUnit.SECONDS);
         Future<?> memoryChecks = context.memory.startChecks(server.eventLoop());
         stops.add(() -> stallChecks.cancel(false));
+        stops.add(() -> epochPolls.cancel(false));
         stops.add(() -> memoryChecks.cancel(false));
         fileTls = tls instanceof EndpointTls fromFiles ? fromFiles : null;
         if (fileTls != null) {

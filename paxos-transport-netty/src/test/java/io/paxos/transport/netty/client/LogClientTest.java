@@ -48,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -265,6 +266,69 @@ class LogClientTest {
         reconnect(40, 1, 2, 11, 12);
 
         assertEquals(null, client.loss());
+    }
+
+    /** Returns the first slots of {@link #readSlotTen}, and then this number of consecutive ones. */
+    private static long[] laterEpochs(long firstSlot, int count) {
+        return LongStream.concat(LongStream.of(1, 2), LongStream.range(firstSlot, firstSlot + count))
+                .toArray();
+    }
+
+    @Test
+    void aLogThatHasDroppedTheSeenEpochIsRefusedUntilAVolumeShowsIt() {
+        readSlotTen();
+
+        reconnect(900, laterEpochs(11, EpochList.EPOCHS_MAX));
+        assertEquals(
+                "this client cannot check that the cluster still has what it has seen: its log has had too many"
+                        + " restarts or elections since their last contact. Make sure that the nodes run on their"
+                        + " latest volumes, and restart this client",
+                client.loss());
+        reconnect(800, laterEpochs(11, EpochList.EPOCHS_MAX));
+        assertNotNull(client.loss(), "a shorter log is no evidence");
+        reconnect(900, laterEpochs(11, EpochList.EPOCHS_MAX - 1));
+
+        assertEquals(null, client.loss());
+    }
+
+    @Test
+    void anIdleClientFollowsManyElectionsWithoutARequestAndStillNoticesARewind() {
+        readSlotTen();
+        sent.clear();
+        for (int count = 2; count <= 1_000; count += 2) {
+            reportEpochs(0, 1, laterEpochs(11, count));
+            flush();
+        }
+        assertEquals(List.of(), sent);
+
+        reconnect(2_000, laterEpochs(11, 1_000));
+        assertEquals(null, client.loss());
+        reconnect(2_000, laterEpochs(5, 1_000));
+        assertNotNull(client.loss());
+    }
+
+    @Test
+    void anIdleClientNoticesAShortLogOfWhichItKeepsNoEpoch() {
+        readSlotTen();
+        for (int count = 2; count <= 1_000; count += 2) {
+            reportEpochs(0, 1, laterEpochs(11, count));
+        }
+
+        reconnect(30, 1, 2, 5, 6);
+
+        assertEquals(RewindVerdict.describeLoss("its log ends at slot 30, but had reached slot 1001"), client.loss());
+    }
+
+    @Test
+    void anIdleClientDoesNotFollowTheElectionsOfARewoundLog() {
+        readSlotTen();
+        for (int count = 2; count <= 1_000; count += 2) {
+            reportEpochs(0, 1, laterEpochs(5, count));
+        }
+
+        reconnect(2_000, laterEpochs(5, 1_000));
+
+        assertNotNull(client.loss());
     }
 
     @Test

@@ -38,8 +38,11 @@ import io.paxos.model.NodeId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.Ports;
+import io.paxos.transport.netty.internal.wire.ClientCodec;
+import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.io.DataInput;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -260,6 +263,41 @@ class LostHistoryTest {
         serve(restartAfterSnapshots("snapshot"));
 
         assertFails(client.query(ReadLevel.LINEARIZABLE, ONE), REFILLED);
+    }
+
+    @Test
+    void aRewoundLogThatHasDroppedTheEvidenceGetsNoCalls() throws Exception {
+        Watch watch = writeAfterASnapshot();
+        long seen = client.query(ReadLevel.LINEARIZABLE, ONE).join().slot();
+        PaxosNode rewound;
+        do {
+            rewound = startNode("shop", "snapshot");
+            write(rewound, 1);
+        } while (!SessionGateway.of(rewound.clients()).epochs().hasDropped(seen));
+
+        serve(rewound);
+
+        assertAllCallsFail(client, watch, "this client cannot check that the cluster still has what it has seen: ");
+        serve(startNode("shop", "data"));
+        client.awaitReady(TIMEOUT);
+        assertEquals(12, increment(client));
+    }
+
+    @Test
+    void anIdleConnectionGetsTheEpochsWithoutAnElection() throws Exception {
+        connect(builder -> {});
+        PaxosNode node = startNode("shop", "data");
+        write(node, 1);
+        serve(node);
+        var hello = new ClientMessage.Hello(ClientCodec.EPOCHS_VERSION, ClientCodec.EPOCHS_VERSION, 4_096, "", "idle");
+
+        try (var idle = new WireClient(new InetSocketAddress(LOOPBACK, port), hello)) {
+            idle.expect(ClientMessage.Welcome.class);
+
+            assertEquals(
+                    SessionGateway.of(node.clients()).epochs(),
+                    idle.expect(ClientMessage.Epochs.class).epochs());
+        }
     }
 
     /** Adds 20 commands. The two snapshots trim all earlier slots. */

@@ -12,6 +12,7 @@ import io.paxos.internal.session.SessionResult;
 import io.paxos.model.FoundingId;
 import io.paxos.model.Position;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Attached;
+import io.paxos.transport.netty.internal.wire.ClientMessage.Epochs;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadAnswer;
 import io.paxos.transport.netty.internal.wire.ClientMessage.ReadStatus;
 import io.paxos.transport.netty.internal.wire.ClientMessage.Results;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A probe also gets the slot and the epochs that a client lacks: after a write without a position, such as a
  * transaction, and after an answer of a node that still replays its store.
+ *
+ * <p>A log keeps only its latest epochs. So an idle client follows the reports of its nodes. If it has missed too many,
+ * it cannot exclude a rewind, and fails as after a loss.
  */
 final class HistoryCheck {
     /** The pause between two probes for missing positions, so that transactions cause few reads. */
@@ -140,7 +144,7 @@ final class HistoryCheck {
 
     private void onProbedDuringLoss(int link, long slot) {
         Match match = epochs.compare(link, slot);
-        if (match == Match.DIFFERENT || slot < epochs.slot()) {
+        if (match == Match.DIFFERENT || slot < epochs.slot() || epochs.isDroppedAt(link)) {
             verdict.onRewoundAnswer(slot);
         } else if (match == Match.SAME && epochs.slot() >= seen.slot()) {
             verdict.reset();
@@ -158,8 +162,19 @@ final class HistoryCheck {
             verdict.onLost("its log has other entries up to slot " + Math.min(slot, epochs.slot()), slot);
             return false;
         }
+        if (epochs.isDroppedAt(link)) {
+            verdict.onEvidenceDropped("its log", slot);
+            return false;
+        }
         epochs.observe(link, slot);
         return true;
+    }
+
+    void onReport(int link, Epochs report) {
+        epochs.onReport(link, report);
+        if (loss() == null && epochs.renew(link)) {
+            seen.observe(epochs.slot()); // The new list may lack the old slot, so a shorter log must show by its length.
+        }
     }
 
     /** Takes the successful answer to a read. {@link RemoteReads} passes on an old one only if it is linearizable. */

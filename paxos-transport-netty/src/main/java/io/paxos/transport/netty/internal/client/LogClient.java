@@ -376,7 +376,7 @@ public final class LogClient implements RemoteReads.Port {
     public void onMessage(int link, ClientMessage message) {
         long now = settings.nowMillis();
         switch (message) {
-            case ClientMessage.Epochs report -> history.epochs.onReport(link, report);
+            case ClientMessage.Epochs report -> history.onReport(link, report);
             case ClientMessage.Results results -> {
                 if (history.admit(link, results)) {
                     reported = reported.after(results.results()); // an earlier home relies on it too

@@ -40,6 +40,18 @@ public final class RewindVerdict {
     }
 
     /**
+     * Records that a log has dropped the evidence, which counts as a loss.
+     *
+     * @param log names the log, such as "its placement"
+     */
+    public void onEvidenceDropped(String log, long current) {
+        loss = "this client cannot check that the cluster still has what it has seen: " + log
+                + " has had too many restarts or elections since their last contact."
+                + " Make sure that the nodes run on their latest volumes, and restart this client";
+        reached = current;
+    }
+
+    /**
      * Takes a linearizable answer of a lost log, and ends the loss if it seems to come from the client's history.
      * A rewound log that has grown unobserved passes too, so prefer other evidence.
      *

@@ -58,6 +58,26 @@ final class SeenEpochs {
                 : Match.UNDECIDED;
     }
 
+    /** Returns whether the node has dropped the epoch of the client's slot. Its log may then be rewound or not. */
+    boolean isDroppedAt(int link) {
+        Epochs report = reportByLink.get(link);
+        return slot > 0 && report.log().equals(seen.log()) && report.epochs().hasDropped(slot);
+    }
+
+    /** Moves to a recent slot of a node whose log continues the client's, if that is due. Returns whether it has. */
+    boolean renew(int link) {
+        Epochs report = reportByLink.get(link);
+        boolean isDue = slot > 0
+                && report.log().equals(seen.log())
+                && report.epochs().isRenewalDue(slot)
+                && !isDroppedAt(link)
+                && compare(link, slot) != Match.DIFFERENT;
+        if (isDue) {
+            observe(link, report.epochs().lastFirstSlot() - 1); // The node may still be applying the next slot.
+        }
+        return isDue;
+    }
+
     /** Takes a slot that the client has accepted from a node. The first slot of another log replaces the old epochs. */
     void observe(int link, long applied) {
         Epochs report = reportByLink.get(link);

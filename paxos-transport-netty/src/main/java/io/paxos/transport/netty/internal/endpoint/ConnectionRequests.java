@@ -19,6 +19,9 @@ interface ConnectionRequests {
     /** Continues the deferred reads, watches and fetches, if the client can receive their answers. */
     void resume();
 
+    /** Queues a report for each log whose epochs have changed, so that an idle client can follow them. */
+    void pollEpochs();
+
     /** Called before the endpoint sends the client away. */
     default void beforeClosing() {}
 

@@ -493,6 +493,15 @@ public final class EndpointConnection extends ByteToMessageDecoder {
         });
     }
 
+    /** See {@link ConnectionRequests#pollEpochs}. Any thread may call this. */
+    void pollEpochs() {
+        runOnLoop(() -> {
+            if (isServing()) {
+                requests.pollEpochs();
+            }
+        });
+    }
+
     private void closeForUnreadAnswers() {
         warn(
                 RateLimitedLog.Kind.MISBEHAVING_PEER,

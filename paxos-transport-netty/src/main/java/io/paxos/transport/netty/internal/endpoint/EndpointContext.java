@@ -189,6 +189,11 @@ public final class EndpointContext {
         admittedConnections.forEach(EndpointConnection::closeIfStalled);
     }
 
+    /** Reports new epochs to idle clients. A new leader does that too, but the start of a follower does not. */
+    public void pollEpochs() {
+        admittedConnections.forEach(EndpointConnection::pollEpochs);
+    }
+
     LeaderHint leaderHint(@Nullable NodeId leader) {
         if (leader == null) {
             return LeaderHint.NONE;

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Commands that arrive together go to the node as one batch. Runs on the event loop.
  */
 final class EndpointRequests implements ConnectionRequests {
+    /** An update that only makes {@link #pack} report the epochs. */
+    private static final Object EPOCHS_CHANGED = new Object();
+
     private final EndpointContext endpoint;
     private final EndpointConnection connection;
     private final NodeChannel node;
@@ -204,12 +207,23 @@ final class EndpointRequests implements ConnectionRequests {
     /** Reads the epochs after the update has left its queue, so that they cover its slots. */
     private void reportEpochs(ResponsePacker answers) {
         EpochList epochs = node.gateway().epochs();
-        if (!epochs.equals(reportedEpochs) && connection.version() >= ClientCodec.EPOCHS_VERSION) {
+        if (needsReport(epochs)) {
             FoundingId founding = node.gateway().founding();
             if (!founding.isNone()) {
                 reportedEpochs = epochs;
                 answers.message(new ClientMessage.Epochs(founding, epochs));
             }
+        }
+    }
+
+    private boolean needsReport(EpochList epochs) {
+        return !epochs.equals(reportedEpochs) && connection.version() >= ClientCodec.EPOCHS_VERSION;
+    }
+
+    @Override
+    public void pollEpochs() {
+        if (needsReport(node.gateway().epochs())) {
+            node.enqueue(EPOCHS_CHANGED);
         }
     }
 

@@ -222,6 +222,11 @@ final class HostRequests implements ConnectionRequests {
     }
 
     @Override
+    public void pollEpochs() {
+        groups.values().forEach(group -> group.requests.pollEpochs());
+    }
+
+    @Override
     public void beforeClosing() {
         routes.beforeClosing();
     }

@@ -161,8 +161,10 @@ final class RouteLoader {
             confirmationDueMillis = Long.MIN_VALUE;
         }
         boolean isNewer = !routes.hosts().isEmpty() && (known == null || routes.revision() > known.revision);
-        boolean renewsEpochs = known != null && routes.revision() == known.revision && match == Match.UNDECIDED;
-        // Later slots of one revision are ignored. They may be those of a rewound log, whose volumes will return.
+        // Later slots of one revision may be those of a rewound log, whose volumes will return. So renew rarely.
+        boolean renewsEpochs = known != null
+                && routes.revision() == known.revision
+                && (match == Match.UNDECIDED || routes.epochs().isRenewalDue(seenSlot));
         if (routes.slot() > 0 && (isNewer || renewsEpochs)) {
             seenSlot = routes.slot();
             seenEpochs = routes.epochs();
@@ -179,6 +181,8 @@ final class RouteLoader {
         boolean isCurrent = routes.confirmation() == lastConfirmation;
         if (match == Match.DIFFERENT) {
             verdict.onLost("its placement has other entries up to slot " + Math.min(seenSlot, routes.slot()), revision);
+        } else if (seenSlot > 0 && routes.epochs().hasDropped(seenSlot)) {
+            verdict.onEvidenceDropped("its placement", revision);
         } else if (match == Match.SAME && routes.slot() >= seenSlot && revision >= knownRevision) {
             verdict.reset();
         } else if (isCurrent && loss() != null) {
