@@ -98,7 +98,7 @@ public final class TransactionRun {
         }
     }
 
-    /** Returns the groups in which the caller's later reads must see this outcome. */
+    /** Returns the groups in which the caller's later reads must see this outcome. The first is the coordinator. */
     public List<Integer> groupsWrittenBy(TransactionOutcome outcome) {
         boolean isCommitted =
                 !(outcome instanceof TransactionOutcome.Refused || outcome instanceof TransactionOutcome.Unknown);

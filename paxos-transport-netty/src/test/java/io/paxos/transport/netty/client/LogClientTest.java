@@ -411,6 +411,21 @@ class LogClientTest {
     }
 
     @Test
+    void theReadForThePositionOfATransactionIsRepeatedAfterATimeout() {
+        openNextNode(false);
+        client.seen().onUnplacedWrite();
+        flush();
+        reads.clear();
+
+        nowMillis += settings.timeoutMillis() + 60_000;
+        client.tick(nowMillis);
+        flush();
+
+        answer(ReadLevel.LINEARIZABLE, 10);
+        assertEquals(0, client.seen().unplacedWrite());
+    }
+
+    @Test
     void manyTransactionsShareOneReadForTheirPositions() {
         openNextNode(false);
         for (int transaction = 0; transaction < 3; transaction++) {

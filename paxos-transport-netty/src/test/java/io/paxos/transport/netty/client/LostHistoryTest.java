@@ -36,6 +36,7 @@ import io.paxos.model.FoundingId;
 import io.paxos.model.HashSlots;
 import io.paxos.model.NodeId;
 import io.paxos.model.Position;
+import io.paxos.transaction.TransactionOutcome;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.internal.wire.ClientCodec;
@@ -612,6 +613,50 @@ class LostHistoryTest {
         }
     }
 
+    /** Group 1 runs on n1, and group 2 on n2. The client cannot reach n2 before the rewind. */
+    @Test
+    void aLostTransactionIsNoticedInAGroupWhosePositionTheClientCouldNotRead() throws Exception {
+        try (SocketHosts hosts = new SocketHosts(root.resolve("hosts"), 2, 2, 1).allowTransactions().start()) {
+            hosts.host(1).log(1).submitAndWait(ONE, TIMEOUT);
+            hosts.host(2).log(2).submitAndWait(ONE, TIMEOUT);
+            for (int host = 1; host <= 2; host++) {
+                hosts.stop(host);
+                copy(hosts.replicaDirectory(host, host), root.resolve("group-" + host));
+            }
+            startBothHosts(hosts);
+            hosts.endpoint(2).close();
+            connect(builder -> builder.keys(SocketHosts::keysOf));
+            byte[] inSecond = SocketHosts.keyed(SocketHosts.keyIn(HashSlots.COUNT - 100, 100));
+            var transaction = client.transaction()
+                    .add(SocketHosts.keyed(SocketHosts.keyIn(0, 100)))
+                    .add(inSecond);
+            TransactionOutcome outcome = transaction.commit().join();
+            assertInstanceOf(TransactionOutcome.Committed.class, outcome, outcome::toString);
+
+            swapBothGroups(hosts);
+            assertFails(client.log(2).query(ReadLevel.LINEARIZABLE, inSecond), REWOUND);
+
+            swapBothGroups(hosts);
+            client.log(2).awaitReady(TIMEOUT);
+            assertEquals(1, numberOf(client.log(2).query(ReadLevel.LOCAL, inSecond).join().value()));
+        }
+    }
+
+    private void swapBothGroups(SocketHosts hosts) throws IOException {
+        for (int host = 1; host <= 2; host++) {
+            hosts.stop(host);
+            swap(hosts.replicaDirectory(host, host), root.resolve("group-" + host));
+        }
+        startBothHosts(hosts);
+    }
+
+    private void startBothHosts(SocketHosts hosts) throws IOException {
+        hosts.clientPort(port).startHost(1);
+        hosts.clientPort(0).startHost(2);
+        hosts.host(1).awaitReady(TIMEOUT);
+        hosts.host(2).awaitReady(TIMEOUT);
+    }
+
     private void writeToATenantAfterASnapshot(SocketHosts hosts) throws IOException {
         increment(client.log(1));
         snapshotAndRestart(hosts);
@@ -666,7 +711,10 @@ class LostHistoryTest {
     private void swapFirstGroupWithTheSnapshot(SocketHosts hosts) throws IOException {
         hosts.stop(1);
         Path used = hosts.replicaDirectory(1, 1);
-        Path kept = root.resolve("snapshot").resolve(hosts.cluster.directory(1).relativize(used));
+        swap(used, root.resolve("snapshot").resolve(hosts.cluster.directory(1).relativize(used)));
+    }
+
+    private void swap(Path used, Path kept) throws IOException {
         Path between = Files.move(used, root.resolve("between"));
         Files.move(kept, used);
         Files.move(between, kept);

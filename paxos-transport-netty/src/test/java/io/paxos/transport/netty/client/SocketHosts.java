@@ -6,6 +6,7 @@ import io.paxos.KeyedStateMachine;
 import io.paxos.NodeBuilder;
 import io.paxos.PaxosHost;
 import io.paxos.Snapshot;
+import io.paxos.TransactionalStateMachine;
 import io.paxos.model.Entry;
 import io.paxos.model.HashSlotRange;
 import io.paxos.model.HashSlots;
@@ -65,10 +66,11 @@ public final class SocketHosts implements AutoCloseable {
     private final List<PaxosClient> clients = new ArrayList<>();
     private final int firstHosts;
     private int clientPort;
+    private boolean allowsTransactions;
     private Consumer<NettyClientEndpointBuilder> endpointSettings = builder -> {};
 
     /** A command from {@link #keyed} counts for its key instead. It emits the count, and returns it. */
-    final class Sum implements KeyedStateMachine {
+    final class Sum implements KeyedStateMachine, TransactionalStateMachine {
         private final int group;
         private final Map<String, Long> counts = new TreeMap<>();
         private long sum;
@@ -102,6 +104,16 @@ public final class SocketHosts implements AutoCloseable {
         @Override
         public List<byte[]> keys(byte[] command) {
             return keysOf(command);
+        }
+
+        @Override
+        public boolean isTransactional() {
+            return allowsTransactions;
+        }
+
+        @Override
+        public Optional<String> check(List<byte[]> commands) {
+            return Optional.empty();
         }
 
         @Override
@@ -207,6 +219,12 @@ public final class SocketHosts implements AutoCloseable {
     /** Sets the port of the only host's endpoint. */
     SocketHosts clientPort(int port) {
         clientPort = port;
+        return this;
+    }
+
+    /** Call it before the start. */
+    SocketHosts allowTransactions() {
+        allowsTransactions = true;
         return this;
     }
 

@@ -125,6 +125,13 @@ final class HistoryCheck {
         return answer;
     }
 
+    /** Takes the failure of any read. If it should have found the slot of a write, a probe tries again. */
+    void onFailed(PendingRead read, ReadAnswer failure) {
+        if (read.unplacedWrite() == probedWrite && !(isProbe(read) && failure.status() == ReadStatus.THREW)) {
+            probedWrite = 0;
+        }
+    }
+
     /** Takes the final answer to the probe, and the link that has sent it. */
     void onProbed(PendingRead read, ReadAnswer answer, int link, long nowMillis) {
         probe = null;

@@ -436,6 +436,9 @@ public final class LogClient implements RemoteReads.Port {
         if (releases.take(read, answer)) {
             return;
         }
+        if (answer.status() != ReadStatus.ANSWERED) {
+            history.onFailed(read, answer);
+        }
         if (history.isProbe(read)) {
             history.onProbed(read, answer, answeringLink, settings.nowMillis());
             return;

@@ -195,11 +195,12 @@ public final class CallRouter {
         }
     }
 
-    /** Lets the later reads of a group include a write whose slot is unknown. */
-    void onUnplacedWrite(int group) {
-        LogClient log = use(group);
-        if (log != null) {
-            log.seen().onUnplacedWrite();
+    /** Lets the later reads of these groups include a transaction. The first group is its coordinator. */
+    void onCommitted(List<Integer> written) {
+        for (int number : written) {
+            if (use(number) != null) {
+                Objects.requireNonNull(groups.get(number)).onCommitted(written.getFirst());
+            }
         }
     }
 
@@ -332,7 +333,8 @@ public final class CallRouter {
             hosts.update();
         }
         for (GroupClient group = changedGroups.poll(); group != null; group = changedGroups.poll()) {
-            group.flush(denials, group.hasBeenSeen() ? null : seenAncestorOf(group.number()), nowMillis);
+            GroupClient ancestor = group.hasBeenSeen() ? null : seenAncestorOf(group.number());
+            group.flush(denials, ancestor, coordinatorOf(group), nowMillis);
             if (group.log.isBusy()) {
                 busyGroups.add(group);
             }
@@ -341,6 +343,13 @@ public final class CallRouter {
         if (hasGroups()) {
             routes.flush(!parked.isEmpty() || !queries.isEmpty(), history.isForeign(), nowMillis);
         }
+    }
+
+    /** Returns the running group that has coordinated a transaction whose slot in the given one is still unknown. */
+    private @Nullable GroupClient coordinatorOf(GroupClient participant) {
+        int number = participant.coordinatorOfUnplacedWrite();
+        GroupClient coordinator = number == 0 ? null : groups.get(number);
+        return coordinator != null && coordinator.isRunning() ? coordinator : null;
     }
 
     /** Returns the nearest running group that the client has used, and from which splits have created this one. */

@@ -85,7 +85,7 @@ public final class ClientTransactions implements TransactionBuilder.Runner {
         execute(() -> run.start(timeoutMillis, outcome -> {
             limiter.releaseCommand(reservedBytes);
             if (!hasEnded) {
-                run.groupsWrittenBy(outcome).forEach(calls::onUnplacedWrite);
+                calls.onCommitted(run.groupsWrittenBy(outcome));
             }
             openCount.decrementAndGet();
             completer.add(() -> completion.accept(outcome));

@@ -49,6 +49,9 @@ final class GroupClient {
     /** The last log that the client has used. It also stays set when another cluster replaces this one. */
     private FoundingId followed = FoundingId.NONE;
 
+    /** The other group that has coordinated the client's last transaction in this one, or 0. */
+    private int lastCoordinator;
+
     private boolean isChanged;
 
     /** Why the last {@link #flush} has joined no replica, or null. */
@@ -135,6 +138,20 @@ final class GroupClient {
         return log.seen().slot() > 0;
     }
 
+    /** Records a transaction that has written to this group, at an unknown slot. */
+    void onCommitted(int coordinator) {
+        log.seen().onUnplacedWrite();
+        lastCoordinator = coordinator == number() ? 0 : coordinator;
+    }
+
+    /** Returns the group that alone can show the loss of the client's last transaction here, or 0. */
+    int coordinatorOfUnplacedWrite() {
+        if (log.seen().unplacedWrite() == 0) {
+            lastCoordinator = 0;
+        }
+        return lastCoordinator;
+    }
+
     private void addLinkIfAbsent(NodeId host) {
         if (links.stream().noneMatch(link -> link.node().equals(host))) {
             links.add(new ReplicaLink(route.number(), host, hosts, settings));
@@ -187,22 +204,40 @@ final class GroupClient {
 
     // ---- connections ------------------------------------------------------------------------------------------------
 
-    /** @param ancestor a group whose state this one has inherited. It must still have what the client has seen */
-    void flush(Denials ofCluster, @Nullable GroupClient ancestor, long nowMillis) {
+    /**
+     * Joins the replicas once both other groups have shown what the client has seen, and passes on the due messages.
+     *
+     * @param ancestor a group whose state this one has inherited
+     * @param coordinator see {@link #coordinatorOfUnplacedWrite}
+     */
+    void flush(
+            Denials ofCluster, @Nullable GroupClient ancestor, @Nullable GroupClient coordinator, long nowMillis) {
         isChanged = false;
-        Denials denials = ofCluster.withLoss(ancestor == null ? null : ancestor.loss());
+        Denials denials = ofCluster
+                .withLoss(coordinator == null ? null : coordinator.loss())
+                .withLoss(ancestor == null ? null : ancestor.loss());
         if (founding.isNone() && nowMillis - createdMillis < START_MILLIS) {
             reloadRoutes.run();
         }
         obstacle = denials.ofLoss();
-        if (ancestor == null || ancestor.log.confirmHistory(nowMillis)) {
+        if (isConfirmedBy(ancestor, "was split from", nowMillis)
+                && isConfirmedBy(coordinator, "has had a transaction with", nowMillis)) {
             links.forEach(link -> link.join(founding, nowMillis));
-        } else if (obstacle == null) {
-            obstacle = "group " + number() + " was split from group " + ancestor.number() + ", which must first show"
-                    + " what this client has seen; " + ancestor.describe();
         }
         log.flush(denials, nowMillis);
         log.completeReadyWaiters(denials, log::isLeaderKnown, nowMillis);
+    }
+
+    /** Returns whether the other group is absent, or has passed its check. Otherwise records the obstacle. */
+    private boolean isConfirmedBy(@Nullable GroupClient other, String relation, long nowMillis) {
+        if (other == null || other.log.confirmHistory(nowMillis)) {
+            return true;
+        }
+        if (obstacle == null) {
+            obstacle = "group " + number() + " " + relation + " group " + other.number() + ", which must first show"
+                    + " what this client has seen; " + other.describe();
+        }
+        return false;
     }
 
     void onMessage(NodeConnection host, ClientMessage message) {
