@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -32,7 +33,8 @@ import org.slf4j.Logger;
  * <p>The transport reaches every running node of its cluster, so it needs neither addresses nor the list of members.
  *
  * <p>The transport remembers each peer's boot number, which counts the starts on the peer's data directory. It refuses
- * a peer that repeats or lowers its number, because that peer runs on a copied or restored directory.
+ * a peer that repeats or lowers its number, because that peer runs on a copied or restored directory. It also
+ * runs the {@link CopyCheck}, whose evidence survives a restart.
  */
 final class InProcessTransport implements Transport, TransportExtensions {
 
@@ -54,6 +56,10 @@ final class InProcessTransport implements Transport, TransportExtensions {
     /** Frames queued since the last flush. Only the thread that calls {@link #send} and {@link #flush} uses them. */
     private final Map<NodeId, UnflushedFrames> queues = new TreeMap<>();
 
+    /** The start of each peer whose evidence this node has passed. It stands for a connection. */
+    private final Map<NodeId, Long> passedStarts = new ConcurrentHashMap<>();
+
+    private volatile @Nullable CopyCheck copyCheck;
     private volatile boolean carriesGroups;
     private volatile boolean closed;
 
@@ -90,14 +96,51 @@ final class InProcessTransport implements Transport, TransportExtensions {
             throw new IOException("cannot start the in-process transport of " + node
                     + ": another one of that node is started in this network");
         }
-        // Exchange boot numbers with all running nodes now. Followers rarely send frames to each other, so they might
-        // otherwise never learn the number that later reveals a copied directory.
+        greetAll();
+    }
+
+    @Override
+    public void useCopyCheck(CopyCheck check) {
+        copyCheck = check;
+        check.setOnNewAge(this::greetAll);
+    }
+
+    /** Followers rarely send frames to each other, but need the boot number and the age that later reveal a copy. */
+    private void greetAll() {
         for (NodeId other : network.startedNodes()) {
-            InProcessTransport peer = network.route(node, other);
-            if (peer != null) {
-                handshake(peer);
+            InProcessTransport peer = closed || other.equals(node) ? null : network.route(node, other);
+            if (peer != null && handshake(peer)) {
+                announceAgeTo(peer);
+                peer.announceAgeTo(this);
             }
         }
+    }
+
+    private void announceAgeTo(InProcessTransport peer) {
+        Member local = member.get();
+        CopyCheck own = copyCheck;
+        CopyCheck theirs = peer.copyCheck;
+        if (local != null && own != null && theirs != null) {
+            theirs.onAge(local.identity().self(), own.age());
+        }
+    }
+
+    /** Returns whether this directory has had the age that the peer remembers. Otherwise notifies the receiver. */
+    private boolean passesCopyCheck(Member local, InProcessTransport peer, Member remote) {
+        CopyCheck own = copyCheck;
+        CopyCheck theirs = peer.copyCheck;
+        long start = remote.start().startId();
+        if (own == null || theirs == null || passedStarts.getOrDefault(peer.node, 0L) == start) {
+            return true;
+        }
+        Optional<CopyRefusal> refusal =
+                own.refusalOf(peer.node, theirs.lastSeenOf(local.identity().self()));
+        if (refusal.isPresent()) {
+            local.receiver().refusedAsCopy(refusal.get());
+            return false;
+        }
+        passedStarts.put(peer.node, start);
+        return true;
     }
 
     /**
@@ -111,6 +154,10 @@ final class InProcessTransport implements Transport, TransportExtensions {
                 || remote == null
                 || carriesGroups != peer.carriesGroups
                 || !local.identity().cluster().equals(remote.identity().cluster())) {
+            return false;
+        }
+        // The ages come first, so that a refused copy leaves the original its next boot number.
+        if (!passesCopyCheck(local, peer, remote) || !peer.passesCopyCheck(remote, this, local)) {
             return false;
         }
         CopyRefusal refusal = peer.boots.admit(local.start());
@@ -127,6 +174,10 @@ final class InProcessTransport implements Transport, TransportExtensions {
         if (closed || member.get() == null || to.equals(node)) {
             droppedFrames.increment();
             return;
+        }
+        CopyCheck check = copyCheck;
+        if (check != null) {
+            check.onSending(frame);
         }
         UnflushedFrames queue = queues.computeIfAbsent(to, _ -> new UnflushedFrames());
         long bytes = encodedLength(frame);

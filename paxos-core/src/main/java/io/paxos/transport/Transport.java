@@ -20,6 +20,9 @@ import java.util.Set;
  * links, implement {@link #backloggedPeers} and {@link #congestedPeers}. A transport that wraps another must forward
  * every method.
  *
+ * <p>Implement {@link #useCopyCheck} too. Otherwise a member that returns from a snapshot of its volume may vote again,
+ * which can lose acknowledged commands.
+ *
  * <p>To test an implementation, extend {@code TransportContract}. It needs JUnit Jupiter, and a Maven dependency on
  * {@code paxos-core} with the type {@code test-jar}. If your project is a module, set {@code useModulePath} to false
  * in the compiler plugin and in Surefire, because that jar shares packages with the library.
@@ -140,6 +143,12 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Provides the check that keeps an old copy of a directory from voting. {@link CopyCheck} lists what the transport
+     * must do with it. Called before {@link #start}. The default ignores it.
+     */
+    default void useCopyCheck(CopyCheck check) {}
+
+    /**
      * Returns the features that only the library's own transports have, such as TLS and the exchange of addresses. A
      * wrapper must return the value of the transport that it wraps. Any other transport keeps the default.
      */
@@ -176,8 +185,8 @@ public interface Transport extends AutoCloseable {
 
         /**
          * Reports that a peer refuses this process, because the process runs on a copied or restored data directory.
-         * The node then stops. Any thread may call this method, repeatedly. Must not block or throw. A transport that
-         * cannot detect copies never calls it.
+         * The node then stops. Any thread may call this method, repeatedly. Must not block or throw. See
+         * {@link CopyCheck}.
          */
         default void refusedAsCopy(CopyRefusal refusal) {}
 

@@ -81,7 +81,7 @@ public interface TransportExtensions extends Transport.Extensions {
     /** Provides the directory's record of TLS. Called before {@link Transport#start}. */
     default void useMark(TlsMark mark) {}
 
-    /** Provides the ages of this directory and its peers, which the transport exchanges. Called before its start. */
+    /** Like {@link Transport#useCopyCheck}, for a transport whose own frames have fields for ages. */
     default void useAges(AgeLedger ages) {}
 
     /**

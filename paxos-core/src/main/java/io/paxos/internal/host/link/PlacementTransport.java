@@ -9,6 +9,7 @@ import io.paxos.internal.transport.TlsMark;
 import io.paxos.message.Frame;
 import io.paxos.model.FoundingId;
 import io.paxos.model.NodeId;
+import io.paxos.transport.CopyCheck;
 import io.paxos.transport.Introduction;
 import io.paxos.transport.Peer;
 import io.paxos.transport.Transport;
@@ -85,6 +86,11 @@ final class PlacementTransport extends SharedTransport {
     @Override
     public void useAges(AgeLedger ages) {
         sharedExtensions.useAges(ages);
+    }
+
+    @Override
+    public void useCopyCheck(CopyCheck check) {
+        shared.useCopyCheck(check);
     }
 
     @Override

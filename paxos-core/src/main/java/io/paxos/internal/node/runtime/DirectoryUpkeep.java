@@ -12,6 +12,7 @@ import io.paxos.internal.node.work.JoinsFile;
 import io.paxos.internal.node.work.PermitWatch;
 import io.paxos.internal.node.work.ReportInbox;
 import io.paxos.internal.transport.AgeLedger;
+import io.paxos.internal.transport.LedgerCopyCheck;
 import io.paxos.internal.transport.ReplicaDisk;
 import io.paxos.internal.transport.ReplicaDiskAge;
 import io.paxos.internal.transport.TransportExtensions;
@@ -64,6 +65,7 @@ final class DirectoryUpkeep {
         ReplicaDisk replicas = files.replicas();
         this.replicaAge = replicas == null ? null : new ReplicaDiskAge(replicas, ages, recovered.self());
         TransportExtensions.of(node.transport()).useAges(ages);
+        node.transport().useCopyCheck(new LedgerCopyCheck(ages));
     }
 
     /**
