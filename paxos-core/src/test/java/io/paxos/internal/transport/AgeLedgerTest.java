@@ -4,7 +4,9 @@ package io.paxos.internal.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.build.PlantedBug;
 import io.paxos.internal.journal.MemoryStorage;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.model.Ballot;
@@ -17,11 +19,14 @@ import io.paxos.model.MemberId;
 import io.paxos.model.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class AgeLedgerTest {
     /** Version 1 of the format. Every later library must read it. */
@@ -138,6 +143,32 @@ class AgeLedgerTest {
             disk = disk.afterPowerLoss(false, _ -> false);
             assertEquals(List.of(false), refusals(start(2, 22), announced));
         }
+    }
+
+    /** The first process dies within its write, and the second one finds the file in the page cache. */
+    @Test
+    void aPowerLossKeepsAnAgeThatOnlyTheNextProcessHasAnnounced() throws IOException {
+        for (int call = 1; call <= 5; call++) {
+            disk = new MemoryStorage();
+            AgeLedger dying = start(1, 11);
+            vote(dying);
+            disk.failCall(call);
+            assertThrows(IOException.class, () -> vote(dying));
+
+            DirectoryAge announced = start(2, 22).age();
+            disk = disk.afterPowerLoss(false, _ -> false);
+
+            assertEquals(List.of(false), refusals(start(3, 33), announced), "an honest node is refused");
+        }
+    }
+
+    @Tag("planted")
+    @Test
+    void theRemovalOfTheForceAtTheStartIsFound(@TempDir Path output) throws Exception {
+        String failure = new PlantedBug(AgeLedger.class, "directory.force();", "")
+                .failureOf(AgeLedgerTest.class, "aPowerLossKeepsAnAgeThatOnlyTheNextProcessHasAnnounced", output);
+
+        assertTrue(failure.contains("an honest node is refused"), failure);
     }
 
     @Test
