@@ -18,10 +18,13 @@ import io.paxos.examples.login.LoginOptions;
 import io.paxos.internal.base.admission.RefusalTexts;
 import io.paxos.internal.facade.backup.DirectoryBackups;
 import io.paxos.internal.host.runtime.HostFiles;
+import io.paxos.internal.journal.SurvivingLog;
+import io.paxos.internal.storage.FileStorage;
 import io.paxos.transport.netty.internal.operator.LayoutRequest;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +81,9 @@ public final class BackupCommand extends Subcommand implements Callable<Integer>
         BackupOption[] options = allowsStale ? new BackupOption[] {BackupOption.ALLOW_STALE} : new BackupOption[0];
         try {
             HostFiles host = HostFiles.of(data).orElse(null);
+            if (server == null) {
+                warnIfRunning(host == null ? data : host.placement(), console);
+            }
             if (host != null) {
                 writeGroups(host, target, console);
                 return 0;
@@ -97,6 +103,14 @@ public final class BackupCommand extends Subcommand implements Callable<Integer>
             return 0;
         } catch (IOException failed) {
             return console.fail(failed);
+        }
+    }
+
+    /** A running node may be cut off from the others, and only its port can show that. */
+    private static void warnIfRunning(Path log, BackupConsole console) throws IOException {
+        if (Files.isDirectory(log) && SurvivingLog.isInUse(new FileStorage(log, false))) {
+            console.warning("the node is running, and the backup lacks the writes that it has not received;"
+                    + " add --server to include every acknowledged write");
         }
     }
 

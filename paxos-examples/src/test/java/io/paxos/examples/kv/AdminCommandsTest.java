@@ -2,10 +2,12 @@
 package io.paxos.examples.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.paxos.Backup;
 import io.paxos.PaxosNode;
 import io.paxos.examples.lock.LockTable;
 import io.paxos.internal.facade.node.DetailedStatus;
@@ -123,6 +125,24 @@ class AdminCommandsTest {
         CommandRun.of("transfer", "--server", url(1).replaceAll("http://|/", ""))
                 .assertFailed(1, "as http://HOST:PORT");
         CommandRun.of("status", "https://127.0.0.1:1/status").assertFailed(2, "has no path");
+    }
+
+    @Test
+    void backupOfARunningNodeWithoutItsPortHoldsWhatItHasAppliedAndWarns() throws IOException {
+        Path file = home.resolve("backup");
+        String[] backup = {"backup", "--data", cluster.directory(2).toString(), "--to", file.toString()};
+        cluster.await("n2 has applied a slot", () -> cluster.node(2).status().applied() > 0);
+        long applied = cluster.node(2).status().applied();
+
+        CommandRun running = CommandRun.of(backup);
+
+        running.assertSucceeded();
+        assertTrue(running.err().contains("add --server to include every acknowledged write"), running::toString);
+        assertTrue(Backup.verify(file).slot() >= applied);
+        cluster.stop(cluster.node(2));
+        CommandRun stopped = CommandRun.of(backup);
+        stopped.assertSucceeded();
+        assertFalse(stopped.err().contains("--server"), stopped::toString);
     }
 
     @Test
