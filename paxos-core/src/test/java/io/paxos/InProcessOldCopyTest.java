@@ -4,6 +4,7 @@ package io.paxos;
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
@@ -65,8 +66,12 @@ class InProcessOldCopyTest {
         eventually("the copy has stopped", () -> !copy.health().isLive());
         String reasons = copy.health().reasons().toString();
         assertTrue(reasons.contains("n3 refuses this one: it has seen this node vote"), reasons);
+        assertTrue(reasons.contains("With automatic joins, that is all. Otherwise add join(true)"), reasons);
         assertFalse(running.get(3).health().isReady());
         copy.close();
+        String restart = assertThrows(NodeStartException.class, () -> start(2, "snapshot"))
+                .getMessage();
+        assertTrue(restart.contains("With automatic joins, that is all. Otherwise add join(true)"), restart);
 
         start(2, "n2").awaitReady(TIMEOUT);
         assertEquals(1, write().length);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport;
 
+import io.paxos.internal.base.CopyAdvice;
 import io.paxos.model.NodeId;
 
 /**
@@ -30,7 +31,7 @@ public record CopyRefusal(NodeId by, Why why, String detail) {
                 : "this process runs on a copy of its directory: another process has used the same boot number";
         return what + ". " + by + " refuses this one: " + detail
                 + ". Do not start this directory again. If the other process or its directory exists, use that one."
-                + " Otherwise move it away, and start with an empty directory and join."
-                + " If a majority of the voters has gone back, restore the cluster from the newest directory";
+                + " If a majority of the voters has gone back, restore the cluster from the newest directory."
+                + " In all other cases: " + CopyAdvice.REPLACE_DIRECTORY;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.journal;
 
+import io.paxos.internal.base.CopyAdvice;
 import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.storage.Storage;
 import io.paxos.internal.storage.StorageFile;
@@ -51,8 +52,8 @@ final class CopyMarker {
                     JournalException.Kind.PROMISE_LOST,
                     "journal directory " + storage + ": holds the file " + FILE
                             + ". This node has run on a copy of its directory, and may have lost promises and votes."
-                            + " Use the original directory, or start with an empty one; a voter then needs"
-                            + " join(true). See docs/one-log/operations.md");
+                            + " Use the original directory. If that is lost: " + CopyAdvice.REPLACE_DIRECTORY
+                            + ". See docs/one-log/operations.md");
         }
     }
 }

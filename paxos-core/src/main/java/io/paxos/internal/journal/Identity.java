@@ -3,6 +3,7 @@ package io.paxos.internal.journal;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.base.CopyAdvice;
 import io.paxos.internal.model.CorruptValueException;
 import io.paxos.internal.model.Founding;
 import io.paxos.internal.model.Membership;
@@ -241,8 +242,8 @@ record Identity(
             throw JournalException.damaged(
                     file,
                     0,
-                    "the identity is cut short or does not match its checksum. Do not restore it from a copy."
-                            + " Move the directory away and start with an empty one; a voter needs join(true)");
+                    "the identity is cut short or does not match its checksum. Do not restore it from a copy. "
+                            + CopyAdvice.REPLACE_DIRECTORY);
         }
         in.getLong();
         int version = Short.toUnsignedInt(in.getShort());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.protocol;
 
+import io.paxos.internal.base.CopyAdvice;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.message.Message.Accepted;
 import io.paxos.internal.message.Message.CanvassReply;
@@ -141,8 +142,7 @@ final class RollbackDetector {
                     + " saw it promise " + seen.promised() + " and vote in slot " + seen.slot() + " at "
                     + seen.voted() + ", but here the promise is " + shared.acceptor.promised()
                     + (voteLost ? " and that vote is missing" : "")
-                    + ". This node must not vote again. Move this directory away, and start with an empty one"
-                    + " and join(true)";
+                    + ". This node must not vote again. " + CopyAdvice.REPLACE_DIRECTORY;
             out.notice(new Notice.MustStop(reason, true));
         }
     }

@@ -144,7 +144,10 @@ class RollbackDetectorTest {
         List<Notice> said = toldTo(memory(C, members(3)).promised(FOUR, 1), new Remembered(SEVEN, 0, Ballot.NONE));
         assertEquals(1, said.size());
         assertTrue(said.get(0) instanceof Notice.MustStop stop && stop.reason().contains("older copy"), said::toString);
-        assertTrue(said.toString().contains("start with an empty one and join(true)"), said::toString);
+        assertTrue(
+                said.toString()
+                        .contains("on an empty one. With automatic joins, that is all. Otherwise add join(true)"),
+                said::toString);
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.node.driver.command;
 
+import io.paxos.internal.base.CopyAdvice;
 import io.paxos.internal.base.GroupRange;
 import io.paxos.internal.base.admission.ReleaseCodec;
 import io.paxos.internal.base.admission.WitnessGate;
@@ -277,8 +278,8 @@ public final class NodeSession {
     public String reasonToStopAsCopy() {
         return "another process of this member has used boot " + boot
                 + " or a later one: this process runs on a copy of"
-                + " its directory, and may have lost promises and votes. Do not start it again."
-                + " Move this directory away, and start with an empty one and join(true)";
+                + " its directory, and may have lost promises and votes. Do not start it again. "
+                + CopyAdvice.REPLACE_DIRECTORY;
     }
 
     public void onEarlyResults(EarlyResults early, long nowMillis) {
