@@ -616,7 +616,9 @@ class LostHistoryTest {
     /** Group 1 runs on n1, and group 2 on n2. The client cannot reach n2 before the rewind. */
     @Test
     void aLostTransactionIsNoticedInAGroupWhosePositionTheClientCouldNotRead() throws Exception {
-        try (SocketHosts hosts = new SocketHosts(root.resolve("hosts"), 2, 2, 1).allowTransactions().start()) {
+        try (SocketHosts hosts = new SocketHosts(root.resolve("hosts"), 2, 2, 1)
+                .allowTransactions()
+                .start()) {
             hosts.host(1).log(1).submitAndWait(ONE, TIMEOUT);
             hosts.host(2).log(2).submitAndWait(ONE, TIMEOUT);
             for (int host = 1; host <= 2; host++) {
@@ -638,7 +640,12 @@ class LostHistoryTest {
 
             swapBothGroups(hosts);
             client.log(2).awaitReady(TIMEOUT);
-            assertEquals(1, numberOf(client.log(2).query(ReadLevel.LOCAL, inSecond).join().value()));
+            assertEquals(
+                    1,
+                    numberOf(client.log(2)
+                            .query(ReadLevel.LOCAL, inSecond)
+                            .join()
+                            .value()));
         }
     }
 

@@ -180,7 +180,8 @@ final class HistoryCheck {
     void onReport(int link, Epochs report) {
         epochs.onReport(link, report);
         if (loss() == null && epochs.renew(link)) {
-            seen.observe(epochs.slot()); // The new list may lack the old slot, so a shorter log must show by its length.
+            seen.observe(
+                    epochs.slot()); // The new list may lack the old slot, so a shorter log must show by its length.
         }
     }
 

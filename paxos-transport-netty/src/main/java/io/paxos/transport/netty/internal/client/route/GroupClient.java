@@ -210,8 +210,7 @@ final class GroupClient {
      * @param ancestor a group whose state this one has inherited
      * @param coordinator see {@link #coordinatorOfUnplacedWrite}
      */
-    void flush(
-            Denials ofCluster, @Nullable GroupClient ancestor, @Nullable GroupClient coordinator, long nowMillis) {
+    void flush(Denials ofCluster, @Nullable GroupClient ancestor, @Nullable GroupClient coordinator, long nowMillis) {
         isChanged = false;
         Denials denials = ofCluster
                 .withLoss(coordinator == null ? null : coordinator.loss())
