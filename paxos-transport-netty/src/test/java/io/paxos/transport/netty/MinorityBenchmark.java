@@ -74,6 +74,7 @@ public final class MinorityBenchmark implements AutoCloseable {
             cluster.underLoad("25 throwing and 200 good per second", 25, () -> Thread.sleep(20_000));
             for (int round = 1; round <= rounds; round++) {
                 cluster.underLoad("rolling restart, none throwing", 0, cluster::restartInTurn);
+                cluster.underLoad("the first throwing commands, 10 per second", 10, () -> Thread.sleep(3_000));
                 cluster.underLoad("rolling restart, 10 throwing per second", 10, cluster::restartInTurn);
             }
             cluster.withDeadMember();

@@ -423,7 +423,7 @@ public final class FailureRecovery {
         if (open.observe(duties.recentlyApplied())) {
             lastPassedMillis = nowMillis;
         }
-        boolean isPassed = !open.passedVoters(members).isEmpty();
+        boolean isPassed = open.isPassed(members);
         if (stage == Stage.FAILED && isPassed && !open.open.cause().wasCalled()) {
             // Without force, no skip can follow a voter that has applied the command. The notice reveals an earlier
             // one.
@@ -434,7 +434,10 @@ public final class FailureRecovery {
         }
         boolean isPublished =
                 publish(open.failure.isNew() ? FailureNotice.Kind.FAILED : FailureNotice.Kind.FAILED_IN_REPLAY, open);
-        if (proposer.isDue(open, members, nowMillis) && isPublished && mayProposeSkip(open, nowMillis)) {
+        // This runs in each iteration, often in a cold JVM. So the costly judgement comes last, unless a request needs
+        // it.
+        boolean mayPropose = isPublished && mayProposeSkip(open, nowMillis);
+        if ((mayPropose || proposer.hasRequest()) && proposer.isDue(open, members, nowMillis) && mayPropose) {
             proposer.onProposed(open.log.lastSlot() + 1);
             submit(SkipCodec.commandFor(open.log.lastSlot() + 1, open.failure.skip()), skipRetry);
         }

@@ -79,6 +79,11 @@ final class Incident {
         return passed.isEmpty() || log.lastSlot() >= Collections.max(passed.values());
     }
 
+    /** Returns whether there are any {@link #passedVoters}. */
+    boolean isPassed(MembershipHistory members) {
+        return !passed.isEmpty() && !passedVoters(members).isEmpty();
+    }
+
     /** Returns the voters with a state machine that have applied the entry. */
     List<NodeId> passedVoters(MembershipHistory members) {
         return nodesOf(fullVotersOf(members).filter(voter -> passed.containsKey(voter.node())));
@@ -90,7 +95,7 @@ final class Incident {
         long working = voters.stream()
                 .filter(voter -> passed.containsKey(voter.node()) && answers(voter.node()))
                 .count();
-        return 2 * working > voters.size() && !passedVoters(members).isEmpty();
+        return 2 * working > voters.size() && isPassed(members);
     }
 
     /** Returns the reasons against a skip that force does not override. */
@@ -157,7 +162,17 @@ final class Incident {
 
     /** Returns whether one of the {@link #risks} outlasts any wait. Only an operator can help then. */
     boolean hasLastingRisk(MembershipHistory members) {
-        return mayHaveUnknownMembers(members) || !failedInReplay(members).isEmpty();
+        return mayHaveUnknownMembers(members)
+                || (hasReplayNotice() && !failedInReplay(members).isEmpty());
+    }
+
+    private boolean hasReplayNotice() {
+        for (FailureNotice notice : notices()) {
+            if (notice.kind() == FAILED_IN_REPLAY) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean mayHaveUnknownMembers(MembershipHistory members) {

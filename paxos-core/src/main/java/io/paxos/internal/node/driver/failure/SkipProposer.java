@@ -67,6 +67,10 @@ final class SkipProposer {
         }
     }
 
+    boolean hasRequest() {
+        return request != null;
+    }
+
     /** Returns whether a skip is wanted and allowed. Refuses a request whose time has ended. */
     boolean isDue(Incident incident, MembershipHistory members, long nowMillis) {
         List<String> obstacles = incident.obstacles(members);
