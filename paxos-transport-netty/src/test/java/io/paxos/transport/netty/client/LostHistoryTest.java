@@ -43,6 +43,7 @@ import io.paxos.transport.netty.internal.wire.ClientCodec;
 import io.paxos.transport.netty.internal.wire.ClientMessage;
 import java.io.DataInput;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -292,7 +293,7 @@ class LostHistoryTest {
         serve(node);
         var hello = new ClientMessage.Hello(ClientCodec.EPOCHS_VERSION, ClientCodec.EPOCHS_VERSION, 4_096, "", "idle");
 
-        try (var idle = new WireClient(new InetSocketAddress(LOOPBACK, port), hello)) {
+        try (var idle = new WireClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), hello)) {
             idle.expect(ClientMessage.Welcome.class);
 
             assertEquals(
