@@ -228,11 +228,12 @@ public final class Scan<K, V> implements Iterable<Map.Entry<K, V>> {
         }
 
         V value() {
-            if (range.index() == null) {
+            if (range.index() == null && !rows.source().hasWritten(stored.key())) {
                 return rows.decode(table, stored);
             }
             byte[] key = rowKey();
-            byte[] value = checkPresent(rows.source().get(key), "the function has deleted the next row of its scan");
+            byte[] value = checkPresent(
+                    rows.source().get(key), "the function has deleted the row that hasNext() has announced");
             return rows.decode(table, new StoredRow(key, value));
         }
 

@@ -2,9 +2,11 @@
 package io.paxos.tables;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.testing.TestCluster;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -127,6 +129,18 @@ class WritesDuringScansTest {
                 (rows, row) -> put(rows, row.getKey(), row.getValue().price() + 1));
 
         assertEquals(List.of(20, 70, 95), met);
+    }
+
+    @Test
+    void aRowThatChangesAfterHasNextHasItsPresentValue() {
+        int price = tables.update(rows -> {
+            Iterator<Map.Entry<Integer, Article>> each = rows.scan(articles).iterator();
+            assertTrue(each.hasNext());
+            put(rows, 1, 6);
+            return each.next().getValue().price();
+        });
+
+        assertEquals(6, price);
     }
 
     @Test
