@@ -364,6 +364,36 @@ class AttendanceTest {
         assertTrue(outcomes.getFirst().detail().contains("may have applied the command"), outcomes.toString());
     }
 
+    @Test
+    void forceDoesNotWaitForTheNewDirectoryOfAMemberThatWasLostInTheSameMoment() {
+        cluster.down.add(number);
+        leader.submit("bad", 60_000);
+        leader.submit("good", 60_000);
+        cluster.run(5_000);
+        TurnedNode empty = connect(cluster.join(number));
+        empty.applyStuck = true;
+        cluster.run(1_000);
+
+        List<SkipRequest.Outcome> outcomes = requestSkip(leader, SkipRequest.Scope.FORCED);
+        awaitApplied(leader, "good");
+
+        assertEquals(SkipRequest.Result.SKIPPED, outcomes.getFirst().result());
+    }
+
+    @Test
+    void aRequestEndsAlsoIfTheNodeCannotProposeTheSkip() {
+        cluster.down.add(number);
+        leader.submit("bad", 60_000);
+        cluster.run(5_000);
+        cluster.lost = sent -> true;
+        cluster.run(3_000);
+
+        List<SkipRequest.Outcome> outcomes = requestSkip(leader, SkipRequest.Scope.ONE);
+        cluster.runUntil("the request has ended", () -> !outcomes.isEmpty());
+
+        assertEquals(SkipRequest.Result.REFUSED, outcomes.getFirst().result());
+    }
+
     private static List<SkipRequest.Outcome> requestSkip(TurnedNode node, SkipRequest.Scope scope) {
         FailureView view = node.driver.failures().view();
         List<SkipRequest.Outcome> outcomes = new ArrayList<>();
