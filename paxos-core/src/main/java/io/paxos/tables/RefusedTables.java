@@ -3,39 +3,40 @@ package io.paxos.tables;
 
 import static java.util.stream.Collectors.groupingBy;
 
+import io.paxos.internal.base.PlainText;
+import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.tables.batch.RowSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The tables that refuse the build of one node. Each report compares them with the catalogs again, so a refusal ends
  * with its cause. Thread-safe.
  *
- * <p>A refusal ends the readiness only where that can stop a deployment: on a node that has started recently, and for a
- * declaration that has never fitted there. Any other refusal would reach all nodes, and end the traffic of all tables.
+ * <p>Only a {@linkplain #declare declared} table ends the readiness, and only until it has fitted once. That stops a
+ * deployment at its first node. A later refusal could reach all nodes, and would end the traffic of all tables.
  */
 final class RefusedTables {
-    /** Maximum size of each collection, because an application can create tables at run time. */
+    /** Maximum number of refused tables, because an application can create tables at run time. */
     private static final int TABLES_MAX = 1_024;
+
+    private static final Logger LOG = Loggers.of(RefusedTables.class);
 
     record Refusal(String reason, boolean endsReadiness) {}
 
     /** @param declarations have one name. If one fits, another can be the base from which it is derived */
-    private record Suspect(List<Table<?, ?>> declarations, boolean endsReadiness) {}
-
-    private final BooleanSupplier hasStartedRecently;
-    private final Set<Table<?, ?>> fitted = ConcurrentHashMap.newKeySet();
-    private final Map<String, Suspect> suspects = new ConcurrentSkipListMap<>();
-
-    RefusedTables(BooleanSupplier hasStartedRecently) {
-        this.hasStartedRecently = hasStartedRecently;
+    private record Suspect(List<Table<?, ?>> declarations, boolean endsReadiness, AtomicBoolean isLogged) {
+        Suspect(List<Table<?, ?>> declarations, boolean endsReadiness) {
+            this(declarations, endsReadiness, new AtomicBoolean());
+        }
     }
+
+    private final Map<String, Suspect> suspects = new ConcurrentSkipListMap<>();
 
     /** Adds tables that no function has used yet. */
     void declare(List<Table<?, ?>> tables) {
@@ -46,17 +47,15 @@ final class RefusedTables {
 
     void onRefusal(Table<?, ?> table) {
         if (suspects.size() < TABLES_MAX) {
-            suspects.merge(
-                    table.name(),
-                    new Suspect(List.of(table), hasStartedRecently.getAsBoolean() && !fitted.contains(table)),
-                    (known, added) -> known.endsReadiness && !added.endsReadiness ? known : added);
+            suspects.putIfAbsent(table.name(), new Suspect(List.of(table), false));
         }
     }
 
-    /** Receives only tables that exist, because any declaration fits the others. */
+    /** Forgets a refused use of this name. It was of another record, such as a candidate for the next build. */
     void onFit(Table<?, ?> table) {
-        if (!fitted.contains(table) && fitted.size() < TABLES_MAX) {
-            fitted.add(table);
+        Suspect suspect = suspects.isEmpty() ? null : suspects.get(table.name());
+        if (suspect != null && !suspect.endsReadiness) {
+            suspects.remove(table.name(), suspect);
         }
     }
 
@@ -68,9 +67,12 @@ final class RefusedTables {
     List<Refusal> findIn(RowSource state, boolean isCurrent) {
         List<Refusal> refusals = new ArrayList<>();
         suspects.forEach((name, suspect) -> {
-            String reason = findReason(suspect, state, isCurrent);
+            String reason = findReason(suspect, state);
             if (reason != null) {
                 refusals.add(new Refusal("this build is refused: " + reason, suspect.endsReadiness));
+                if (suspect.endsReadiness && isCurrent && !suspect.isLogged.getAndSet(true)) {
+                    LOG.warn("this node gets no traffic, because its build is refused: {}", PlainText.oneLine(reason));
+                }
             } else if (isCurrent) {
                 suspects.remove(name, suspect);
             }
@@ -78,15 +80,11 @@ final class RefusedTables {
         return refusals;
     }
 
-    private @Nullable String findReason(Suspect suspect, RowSource state, boolean isCurrent) {
+    private static @Nullable String findReason(Suspect suspect, RowSource state) {
         String reason = null;
         for (Table<?, ?> table : suspect.declarations) {
             try {
-                OpenTable<?, ?> open = new OpenTable<>(table, state);
-                open.requireWritable();
-                if (isCurrent && open.exists) {
-                    onFit(table);
-                }
+                new OpenTable<>(table, state).requireWritable();
                 return null;
             } catch (TableException refused) {
                 if (refused.reason() != TableException.Reason.INCOMPATIBLE) {

@@ -2,24 +2,18 @@
 package io.paxos.tables;
 
 import io.paxos.internal.tables.batch.RowSource;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Compares the tables of the code with what the cluster has stored about them. Thread-safe. */
 final class TableDeclarations {
-    final RefusedTables refusals;
+    final RefusedTables refusals = new RefusedTables();
     final QueueTypes queueTypes = new QueueTypes();
 
     private final Consumer<TableJob> onUnfinished;
 
-    TableDeclarations(Consumer<TableJob> onUnfinished) {
-        this(onUnfinished, () -> false);
-    }
-
     /** @param onUnfinished receives the work that a used table still needs, again and again. It must not block */
-    TableDeclarations(Consumer<TableJob> onUnfinished, BooleanSupplier hasStartedRecently) {
+    TableDeclarations(Consumer<TableJob> onUnfinished) {
         this.onUnfinished = onUnfinished;
-        this.refusals = new RefusedTables(hasStartedRecently);
     }
 
     /** @throws TableException if the table cannot be used */

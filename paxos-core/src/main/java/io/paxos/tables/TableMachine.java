@@ -45,8 +45,8 @@ public final class TableMachine implements NodeAwareStateMachine {
     private final long heapBytes = Runtime.getRuntime().maxMemory();
     final TableReplica replica = new TableReplica(heapBytes);
     private final CompletableFuture<TableRuntime> started = new CompletableFuture<>();
-    private final TableDeclarations declarations = new TableDeclarations(
-            job -> tables().upkeep.start(job), () -> tables().runtime().hasStartedRecently());
+    private final TableDeclarations declarations =
+            new TableDeclarations(job -> tables().upkeep.start(job));
 
     private long bytesMax = heapBytes / HEAP_DIVISOR;
     private Duration requestRetention = Duration.ofHours(1);

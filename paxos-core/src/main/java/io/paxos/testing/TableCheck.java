@@ -100,7 +100,8 @@ public final class TableCheck implements AutoCloseable {
         for (Table<?, ?> table : tables) {
             if (tables().exists(table)) {
                 throw new AssertionError(
-                        "the backup already has the table " + table + "; call assertFits, or choose another name");
+                        "the backup already has the table " + table
+                                + ", or this test has written to it; call assertFits, choose another name, or call assertNew first");
             }
             var _ = tables().check(table);
         }

@@ -12,6 +12,7 @@ import io.paxos.testing.TestCluster;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,8 +59,14 @@ class RefusedBuildsTest {
         assertTrue(health.reasons().toString().contains(text), health::toString);
     }
 
+    private void declareOnNewNode(Table<?, ?> table) {
+        on(2).read(rows -> true);
+        cluster.machine(cluster.node(2)).declare(table);
+    }
+
     @Test
     void aRefusedNodeVotesButIsNotReadyUntilTheTableIsDropped() {
+        declareOnNewNode(misfit);
         assertRefused(INCOMPATIBLE, "[note]", () -> on(2).read(rows -> rows.get(misfit, 0)));
 
         assertUnready(2, "lacks the stored fields [note]");
@@ -74,6 +81,7 @@ class RefusedBuildsTest {
     @Test
     void anotherKeyEndsTheReadinessToo() {
         Table<String, Job> byText = Table.of("jobs", String.class, Job.class);
+        declareOnNewNode(byText);
 
         assertRefused(INCOMPATIBLE, "the key", () -> on(2).update(rows -> rows.get(byText, "a")));
 
@@ -103,6 +111,7 @@ class RefusedBuildsTest {
         Table<Integer, Timed> timed =
                 Table.of("jobs", Integer.class, Timed.class).converting("due", Long.class, Instant::ofEpochMilli);
         var _ = timed.index("due");
+        declareOnNewNode(timed);
 
         assertRefused(
                 INCOMPATIBLE, "Tables.migrate", () -> on(2).update(rows -> rows.put(timed, 1, new Timed("b", null))));
@@ -128,6 +137,8 @@ class RefusedBuildsTest {
 
     @Test
     void oldCodeStaysReadyIfAnotherTableTakesTheName() {
+        cluster.machine(cluster.node(1)).declare(old);
+        awaitReady(1);
         on(2).drop("first", "jobs");
         on(2).update(rows -> rows.put(misfit, 0, new Commented("a", 5)));
 
@@ -138,14 +149,49 @@ class RefusedBuildsTest {
     }
 
     @Test
-    void aRefusalLongAfterTheStartIsOnlyReported() {
-        var refused = new RefusedTables(() -> false);
+    void aTableThatIsRefusedOnlyAtItsUseIsReportedButTakesNoNodeOut() {
+        assertRefused(INCOMPATIBLE, "[note]", () -> on(2).read(rows -> rows.get(misfit, 0)));
 
-        refused.onRefusal(misfit);
+        awaitReady(2);
+        assertTrue(cluster.node(2).health().toString().contains("lacks the stored fields [note]"));
+    }
 
-        List<RefusedTables.Refusal> found = on(2).read(rows -> refused.findIn(rows.source(), true));
-        assertEquals(
-                List.of(false),
-                found.stream().map(RefusedTables.Refusal::endsReadiness).toList());
+    @Test
+    void theCheckOfAnotherRecordLeavesNoReportOnceTheTableIsUsed() {
+        assertRefused(INCOMPATIBLE, "[note]", () -> on(1).check(misfit));
+
+        on(1).read(rows -> rows.get(old, 0));
+
+        assertFalse(cluster.node(1).health().toString().contains("refused"));
+    }
+
+    @Test
+    void aTableThatFitsAStaleStateIsComparedAgain() {
+        var refused = new RefusedTables();
+        Table<Integer, Commented> later = Table.of("later", Integer.class, Commented.class);
+        refused.declare(List.of(later));
+        assertEquals(List.of(), on(2).read(rows -> refused.findIn(rows.source(), false)));
+
+        on(1).update(rows -> rows.put(Table.of("later", Integer.class, Job.class), 0, new Job("a", 5)));
+
+        assertTrue(on(2).read(rows -> refused.findIn(rows.source(), true))
+                .getFirst()
+                .endsReadiness());
+    }
+
+    @Test
+    void theWorkersOfARefusedBuildBeginOnlyWhenItFits() {
+        WorkQueue<Integer> numbers = WorkQueue.of("numbers", Integer.class);
+        var handled = new AtomicInteger();
+        declareOnNewNode(misfit);
+        on(2).work(numbers, 1, item -> handled.incrementAndGet());
+
+        for (int i = 0; i < 100; i++) {
+            on(2).update(rows -> rows.enqueue(numbers, 1));
+        }
+        assertEquals(0, handled.get());
+
+        on(2).drop("first", "jobs");
+        cluster.await("all items are handled", () -> handled.get() >= 100);
     }
 }

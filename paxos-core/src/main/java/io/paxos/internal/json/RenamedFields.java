@@ -54,6 +54,6 @@ final class RenamedFields {
         checkArgument(
                 unknown.isEmpty() || absent.isEmpty(),
                 "it has the unknown fields " + unknown + ", and lacks the fields " + absent
-                        + ". For a rename, declare @JsonAlias. Otherwise keep the former field until no item has it");
+                        + ". For a rename, declare @JsonAlias. Otherwise keep the former field while stored values have it");
     }
 }

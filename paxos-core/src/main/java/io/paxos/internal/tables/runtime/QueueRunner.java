@@ -118,12 +118,30 @@ public final class QueueRunner {
     private void runPolls() {
         String name = queue.keys().name();
         try (Watch _ = runtime.watches().signal(queue.keys().prefix(), name, () -> change(dispatcher::onChange))) {
+            awaitFirstReadiness();
             while (awaitPoll()) {
                 refreshOrder();
                 poll().forEach(step -> runtime.submit(new StepCall(step)));
             }
         } finally {
             runtime.queues().remove(this);
+        }
+    }
+
+    /** The handlers of a refused build would fail at once, and use up the attempts of the items. */
+    private void awaitFirstReadiness() {
+        while (!runtime.node().isReady()) {
+            lock.lock();
+            try {
+                if (isStopped || dispatcher.isClosed()) {
+                    return;
+                }
+                pollWakeup.await(READY_CHECK_MICROS, TimeUnit.MICROSECONDS);
+            } catch (InterruptedException ignored) {
+                // Only a close ends this thread.
+            } finally {
+                lock.unlock();
+            }
         }
     }
 

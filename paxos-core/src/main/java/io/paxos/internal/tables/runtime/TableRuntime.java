@@ -28,9 +28,6 @@ public final class TableRuntime {
     private static final long TICK_MILLIS = 20;
     private static final long IDLE_TICK_MILLIS = 1_000;
 
-    /** The time for which a deployment may still wait for a node, from its first readiness. */
-    private static final long RECENT_START_MILLIS = TimeUnit.MINUTES.toMillis(10);
-
     private final PaxosNode node;
     private final TableReplica replica;
     private final UpdateRunner updates;
@@ -43,7 +40,6 @@ public final class TableRuntime {
 
     private volatile boolean isTimerIdle;
     private volatile boolean isStopped;
-    private volatile long recentStartEndMillis = Long.MAX_VALUE;
 
     /** Guarded by this object's monitor. */
     private @Nullable CompletableFuture<Boolean> firstRead;
@@ -153,10 +149,6 @@ public final class TableRuntime {
         return firstRead;
     }
 
-    public boolean hasStartedRecently() {
-        return UpdateRunner.nowMillis() < recentStartEndMillis;
-    }
-
     public boolean isNearlyFull() {
         return BudgetReporter.isNearlyFull(replica.usage());
     }
@@ -176,9 +168,6 @@ public final class TableRuntime {
             if (now >= nextCheckMillis) {
                 nextCheckMillis = now + (budget.announceIfDue(now) ? IDLE_TICK_MILLIS : 5 * TICK_MILLIS);
                 watches.connect();
-                if (recentStartEndMillis == Long.MAX_VALUE && node.status().isReady()) {
-                    recentStartEndMillis = now + RECENT_START_MILLIS;
-                }
                 String reason = budget.reasonToStop();
                 if (reason != null) {
                     RunningServers.of(node).stopForOperator(reason);
