@@ -9,8 +9,10 @@ import io.paxos.internal.tables.batch.RowSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -36,13 +38,33 @@ final class RefusedTables {
         }
     }
 
+    private final Map<String, List<Table<?, ?>>> declared = new ConcurrentHashMap<>();
     private final Map<String, Suspect> suspects = new ConcurrentSkipListMap<>();
 
     /** Adds tables that no function has used yet. */
     void declare(List<Table<?, ?>> tables) {
-        tables.stream()
-                .collect(groupingBy(Table::name))
-                .forEach((name, declarations) -> suspects.put(name, new Suspect(declarations, true)));
+        tables.stream().collect(groupingBy(Table::name)).forEach((name, added) -> {
+            declared.merge(
+                    name,
+                    added,
+                    (known, more) -> Stream.concat(known.stream(), more.stream())
+                            .distinct()
+                            .toList());
+            compareAgain(name);
+        });
+    }
+
+    /** Call this when a name has begun to stand for other rows. Any declaration fits a table that does not exist. */
+    void compareAgain(String name) {
+        List<Table<?, ?>> declarations = declared.get(name);
+        if (declarations != null) {
+            suspects.put(name, new Suspect(declarations, true));
+        }
+    }
+
+    /** Returns whether a declared table is refused, or has not been compared with a current state. */
+    boolean hasUnconfirmed() {
+        return !suspects.isEmpty() && suspects.values().stream().anyMatch(Suspect::endsReadiness);
     }
 
     void onRefusal(Table<?, ?> table) {

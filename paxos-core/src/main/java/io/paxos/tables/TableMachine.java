@@ -7,6 +7,7 @@ import static io.paxos.internal.base.Checks.checkState;
 import io.paxos.NodeAwareStateMachine;
 import io.paxos.NodeEnd;
 import io.paxos.Outcome;
+import io.paxos.OverloadedException;
 import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
 import io.paxos.internal.base.AllowedRange;
@@ -130,6 +131,7 @@ public final class TableMachine implements NodeAwareStateMachine {
         var sender = new BatchSender(node.node().number(), bytesMax, requestRetention.toMillis());
         var runtime = new TableRuntime(node, replica, sender);
         tables = new Tables(() -> runtime, started, declarations, runsTwice);
+        runtime.compareTablesWith(this::awaitsDeclaredTables);
         runtime.start();
         started.complete(runtime);
     }
@@ -153,6 +155,17 @@ public final class TableMachine implements NodeAwareStateMachine {
     @Override
     public boolean acceptsTraffic() {
         return findRefusals().stream().noneMatch(RefusedTables.Refusal::endsReadiness);
+    }
+
+    private boolean awaitsDeclaredTables() {
+        try {
+            if (declarations.refusals.hasUnconfirmed()) {
+                var _ = findRefusals();
+            }
+            return declarations.refusals.hasUnconfirmed();
+        } catch (OverloadedException lostCapture) {
+            return true;
+        }
     }
 
     private List<RefusedTables.Refusal> findRefusals() {

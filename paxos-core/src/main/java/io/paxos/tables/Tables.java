@@ -281,7 +281,9 @@ public final class Tables {
     public boolean rename(String table, String newName) {
         Table.requireName(table);
         Table.requireName(newName);
-        return upkeep.rename(table, newName);
+        boolean hasRenamed = upkeep.rename(table, newName);
+        declarations.refusals.compareAgain(newName);
+        return hasRenamed;
     }
 
     /**
@@ -318,7 +320,8 @@ public final class Tables {
 
     /**
      * Starts threads that handle the items of a queue. Call it on each node that should share the work. Never blocks,
-     * and starts no node: in Spring, the workers begin with the node.
+     * and starts no node: in Spring, the workers begin with the node. They take no item while the cluster refuses a
+     * {@linkplain TableMachine#declare declared} table.
      *
      * @param threads the number of handlers that may run at once on this node; 1 to 1,024
      */

@@ -101,7 +101,9 @@ class RefusedBuildsTest {
     void theBaseOfADeclarationThatFitsIsNoRefusal() {
         on(2).read(rows -> true);
 
-        cluster.machine(cluster.node(2)).declare(misfit, misfit.renamed("note", "comment"));
+        cluster.machine(cluster.node(2))
+                .declare(misfit.renamed("note", "comment"))
+                .declare(misfit);
 
         awaitReady(2);
     }
@@ -138,7 +140,9 @@ class RefusedBuildsTest {
     @Test
     void oldCodeStaysReadyIfAnotherTableTakesTheName() {
         cluster.machine(cluster.node(1)).declare(old);
-        awaitReady(1);
+        cluster.await(
+                "the comparison without a probe",
+                () -> !on(1).declarations.refusals.hasUnconfirmed());
         on(2).drop("first", "jobs");
         on(2).update(rows -> rows.put(misfit, 0, new Commented("a", 5)));
 
@@ -166,6 +170,16 @@ class RefusedBuildsTest {
     }
 
     @Test
+    void aDeclaredTableIsComparedAgainWhenItGetsTheRowsOfAnother() {
+        declareOnNewNode(Table.of("tasks", Integer.class, Commented.class));
+        awaitReady(2);
+
+        assertTrue(on(2).rename("jobs", "tasks"));
+
+        assertUnready(2, "lacks the stored fields [note]");
+    }
+
+    @Test
     void aTableThatFitsAStaleStateIsComparedAgain() {
         var refused = new RefusedTables();
         Table<Integer, Commented> later = Table.of("later", Integer.class, Commented.class);
@@ -183,8 +197,8 @@ class RefusedBuildsTest {
     void theWorkersOfARefusedBuildBeginOnlyWhenItFits() {
         WorkQueue<Integer> numbers = WorkQueue.of("numbers", Integer.class);
         var handled = new AtomicInteger();
-        declareOnNewNode(misfit);
         on(2).work(numbers, 1, item -> handled.incrementAndGet());
+        declareOnNewNode(misfit);
 
         for (int i = 0; i < 100; i++) {
             on(2).update(rows -> rows.enqueue(numbers, 1));

@@ -112,6 +112,11 @@ public final class QueueDispatcher {
         searchMicros = Long.MIN_VALUE;
     }
 
+    /** Takes no further item before this time. Reports and renewals continue. */
+    public void pauseClaimsUntil(long endMicros) {
+        claimPauseEndMicros = Math.max(claimPauseEndMicros, endMicros);
+    }
+
     /** Returns the updates to start. */
     public List<QueueStep> poll(TableReplica replica, NodeOrder order, long nowMicros) {
         List<QueueStep> steps = new ArrayList<>();

@@ -118,7 +118,6 @@ public final class QueueRunner {
     private void runPolls() {
         String name = queue.keys().name();
         try (Watch _ = runtime.watches().signal(queue.keys().prefix(), name, () -> change(dispatcher::onChange))) {
-            awaitFirstReadiness();
             while (awaitPoll()) {
                 refreshOrder();
                 poll().forEach(step -> runtime.submit(new StepCall(step)));
@@ -128,27 +127,15 @@ public final class QueueRunner {
         }
     }
 
-    /** The handlers of a refused build would fail at once, and use up the attempts of the items. */
-    private void awaitFirstReadiness() {
-        while (!runtime.node().isReady()) {
-            lock.lock();
-            try {
-                if (isStopped || dispatcher.isClosed()) {
-                    return;
-                }
-                pollWakeup.await(READY_CHECK_MICROS, TimeUnit.MICROSECONDS);
-            } catch (InterruptedException ignored) {
-                // Only a close ends this thread.
-            } finally {
-                lock.unlock();
-            }
-        }
-    }
-
     private List<QueueStep> poll() {
+        boolean awaitsTables = runtime.awaitsTables();
         lock.lock();
         try {
-            return dispatcher.poll(runtime.replica(), order, steadyMicros());
+            long nowMicros = steadyMicros();
+            if (awaitsTables) { // The handlers of a refused build would fail at once, and use up the attempts.
+                dispatcher.pauseClaimsUntil(nowMicros + READY_CHECK_MICROS);
+            }
+            return dispatcher.poll(runtime.replica(), order, nowMicros);
         } finally {
             lock.unlock();
         }

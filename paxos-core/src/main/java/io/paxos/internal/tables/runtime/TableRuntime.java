@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Everything that runs for the tables of one node, from its start until its end. Thread-safe. */
@@ -40,6 +41,7 @@ public final class TableRuntime {
 
     private volatile boolean isTimerIdle;
     private volatile boolean isStopped;
+    private volatile BooleanSupplier tableComparison = () -> false;
 
     /** Guarded by this object's monitor. */
     private @Nullable CompletableFuture<Boolean> firstRead;
@@ -149,6 +151,15 @@ public final class TableRuntime {
         return firstRead;
     }
 
+    /** @param comparison compares the declared tables, and returns whether any has not fitted yet. It must not block */
+    public void compareTablesWith(BooleanSupplier comparison) {
+        tableComparison = comparison;
+    }
+
+    boolean awaitsTables() {
+        return tableComparison.getAsBoolean();
+    }
+
     public boolean isNearlyFull() {
         return BudgetReporter.isNearlyFull(replica.usage());
     }
@@ -168,6 +179,7 @@ public final class TableRuntime {
             if (now >= nextCheckMillis) {
                 nextCheckMillis = now + (budget.announceIfDue(now) ? IDLE_TICK_MILLIS : 5 * TICK_MILLIS);
                 watches.connect();
+                var _ = awaitsTables(); // A node without probes must also notice that its tables fit, or log why not.
                 String reason = budget.reasonToStop();
                 if (reason != null) {
                     RunningServers.of(node).stopForOperator(reason);

@@ -157,12 +157,16 @@ final class ServerBeans {
     @ConditionalOnMissingBean
     @ConditionalOnBean(StateMachine.class)
     @Nullable
-    Tables paxosTables(ObjectProvider<StateMachine> machines, ObjectProvider<PaxosServer> server) {
+    Tables paxosTables(
+            ObjectProvider<StateMachine> machines, ObjectProvider<PaxosServer> server, ListableBeanFactory all) {
         if (!(machines.getIfUnique() instanceof TableMachine machine)) {
             return null;
         }
         server.ifAvailable(_ -> {}); // Spring then closes the users of the tables before the node.
-        return machine.tablesAfter(lifecycle::startServer);
+        return machine.tablesAfter(() -> {
+            machine.declare(TableConstants.findIn(all)); // A bean can start the node before the others exist.
+            lifecycle.startServer();
+        });
     }
 
     /** A node gets no request before it is ready, so the first use of a table would come too late for a deployment. */
