@@ -141,6 +141,7 @@ final class HostRequests implements ConnectionRequests {
             connection.send(
                     number,
                     new Joined(founding, endpoint.readsMax(gateway), endpoint.commandBytesMax(gateway), leader));
+            group.requests.pollEpochs(); // An idle client asks nothing, and may be disconnected before the next poll.
         }
     }
 

@@ -11,6 +11,7 @@ import io.paxos.internal.facade.GroupGateways;
 import io.paxos.internal.facade.ReadReceiver;
 import io.paxos.internal.facade.SessionGateway;
 import io.paxos.internal.model.Command;
+import io.paxos.internal.model.EpochList;
 import io.paxos.internal.session.SessionReceiver;
 import io.paxos.internal.session.SessionResult;
 import io.paxos.model.FoundingId;
@@ -65,6 +66,7 @@ class HostRequestsTest {
         private final Map<SessionId, SessionReceiver> attached = new HashMap<>();
         private Runnable atEnd = () -> {};
         private boolean isOverloaded;
+        private EpochList epochs = EpochList.UNKNOWN;
 
         Replica(long founding) {
             this.founding = new FoundingId(0, founding);
@@ -73,6 +75,11 @@ class HostRequestsTest {
         @Override
         public FoundingId founding() {
             return founding;
+        }
+
+        @Override
+        public EpochList epochs() {
+            return epochs;
         }
 
         @Override
@@ -188,6 +195,20 @@ class HostRequestsTest {
                 .map(ClientCodec::encode)
                 .map(HexFormat.of()::formatHex)
                 .toList();
+    }
+
+    @Test
+    void epochsFollowEachJoinedWithoutARequest() {
+        Replica replica = new Replica(3);
+        replica.epochs = EpochList.EMPTY;
+        replicas.put(3, replica);
+        var joined = new Joined(replica.founding, READS_MAX, 1_024, NodeId.NONE);
+        var epochs = new ClientMessage.Epochs(replica.founding, EpochList.EMPTY);
+
+        send(3, new Join(replica.founding));
+        assertEquals(List.of(new Group(3), joined, epochs), client.received());
+        send(3, new Join(replica.founding));
+        assertEquals(List.of(joined, epochs), client.received());
     }
 
     @Test
