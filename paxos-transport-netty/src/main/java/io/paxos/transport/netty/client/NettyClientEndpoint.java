@@ -114,7 +114,7 @@ public final class NettyClientEndpoint implements AutoCloseable {
         Future<?> stallChecks = server.eventLoop()
                 .scheduleWithFixedDelay(context::closeStalledConnections, seconds, seconds, TimeUnit.SECONDS);
         Future<?> epochPolls =
-                server.eventLoop().scheduleWithFixedDelay(context::pollEpochs, seconds, seconds, TimeUnit.SECONDS);
+                server.eventLoop().scheduleWithFixedDelay(this::pollEpochs, seconds, seconds, TimeUnit.SECONDS);
         Future<?> memoryChecks = context.memory.startChecks(server.eventLoop());
         stops.add(() -> stallChecks.cancel(false));
         stops.add(() -> epochPolls.cancel(false));
@@ -241,6 +241,11 @@ public final class NettyClientEndpoint implements AutoCloseable {
         } else {
             EventLoops.awaitSelect(server, CLOSE_SECONDS_MAX);
         }
+    }
+
+    /** Reports new epochs to idle clients. A timer calls it, and so do tests that cannot wait for the timer. */
+    void pollEpochs() {
+        context.pollEpochs();
     }
 
     /** Runs on the channel's event loop, because another thread could see the pipeline before it is initialized. */

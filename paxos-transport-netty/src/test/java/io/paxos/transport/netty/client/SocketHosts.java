@@ -268,7 +268,8 @@ public final class SocketHosts implements AutoCloseable {
         startEndpoint(number);
     }
 
-    private void startEndpoint(int number) throws IOException {
+    /** Starts the endpoint of a running host. The previous one must be closed. */
+    void startEndpoint(int number) throws IOException {
         NettyClientEndpointBuilder endpoint = NettyClientEndpoint.on(LOOPBACK, clientPort)
                 .gateways(host(number).clients())
                 .logReads(true);
