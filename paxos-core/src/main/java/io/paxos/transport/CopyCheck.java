@@ -30,7 +30,10 @@ public interface CopyCheck {
     /** Returns the present age of this node's directory. */
     byte[] age();
 
-    /** Sets the action that runs after the age has risen, on a thread of the node. It must not block or throw. */
+    /**
+     * Sets the action that runs after the age has risen, on a thread of the node. It must not block or throw. Call this
+     * method before {@link Transport#start} returns. Otherwise the node warns that its transport ignores the check.
+     */
     void setOnNewAge(Runnable action);
 
     /**

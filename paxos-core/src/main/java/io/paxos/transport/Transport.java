@@ -144,7 +144,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Provides the check that keeps an old copy of a directory from voting. {@link CopyCheck} lists what the transport
-     * must do with it. Called before {@link #start}. The default ignores it.
+     * must do with it. Called before {@link #start}. The default ignores it, and the node then logs a warning.
      */
     default void useCopyCheck(CopyCheck check) {}
 

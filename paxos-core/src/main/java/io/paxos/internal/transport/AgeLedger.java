@@ -42,7 +42,7 @@ public final class AgeLedger {
     private volatile StoredAges durable;
 
     private volatile boolean hasNewVotes;
-    private volatile Runnable onRaised = () -> {};
+    private volatile @Nullable Runnable onRaised;
 
     // This object's lock guards both fields.
     private final SequencedMap<NodeId, Sighting> sightings = new LinkedHashMap<>();
@@ -76,6 +76,11 @@ public final class AgeLedger {
     /** Sets the action that announces a new age. It runs in {@link #store}, and must not block. */
     public void setOnRaised(Runnable action) {
         onRaised = action;
+    }
+
+    /** Returns whether a transport has called {@link #setOnRaised}. Otherwise no peer learns a new age. */
+    public boolean isAnnounced() {
+        return onRaised != null;
     }
 
     /** Inspects a message that this node sends. */
@@ -151,8 +156,9 @@ public final class AgeLedger {
             throw failed;
         }
         durable = next;
-        if (raises) {
-            onRaised.run();
+        Runnable announce = onRaised;
+        if (raises && announce != null) {
+            announce.run();
         }
     }
 

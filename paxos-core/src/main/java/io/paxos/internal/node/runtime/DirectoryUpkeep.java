@@ -30,6 +30,7 @@ import org.slf4j.Logger;
 final class DirectoryUpkeep {
     private static final Logger LOG = Loggers.of(DirectoryUpkeep.class);
 
+    private final String name;
     private final PermitWatch permit;
     private final JoinsFile joins;
     private final AgeLedger ages;
@@ -52,6 +53,7 @@ final class DirectoryUpkeep {
             TaskHealth tasks)
             throws IOException {
         DurableState recovered = node.journal().recovered();
+        this.name = node.name();
         this.permit = new PermitWatch(files.permit(), recovered, node.settings().plan(), driver, inbox);
         this.joins = new JoinsFile(node.directory(), driver.autoJoin());
         this.fileThread = fileThread;
@@ -66,6 +68,18 @@ final class DirectoryUpkeep {
         this.replicaAge = replicas == null ? null : new ReplicaDiskAge(replicas, ages, recovered.self());
         TransportExtensions.of(node.transport()).useAges(ages);
         node.transport().useCopyCheck(new LedgerCopyCheck(ages));
+    }
+
+    /** Warns if the started transport carries no ages. Its behavior decides, because a wrapper hides its class. */
+    void onTransportStarted() {
+        if (!ages.isAnnounced()) {
+            LOG.warn(
+                    "{}: the transport ignores useCopyCheck, so an old copy of a directory can vote, and lose"
+                            + " acknowledged commands. Implement Transport.useCopyCheck. In a wrapper, forward"
+                            + " useCopyCheck and extensions. Until then, never start a member on a snapshot of its"
+                            + " volume",
+                    name);
+        }
     }
 
     /**

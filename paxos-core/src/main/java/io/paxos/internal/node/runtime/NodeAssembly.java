@@ -314,6 +314,9 @@ final class NodeAssembly {
         }
         TransportExtensions.of(components.transport()).useMark(new TlsMark(components.directory(), hasMetNoMember()));
         components.transport().start(new Introduction(settings.cluster(), recovered.self(), recovered.boot()), inbox);
+        if (upkeep != null) {
+            upkeep.onTransportStarted();
+        }
         TransportExtensions.of(components.transport())
                 .advertisedAddress()
                 .ifPresent(address -> clients.advertise(new NodeAddress(address, "")));
