@@ -151,7 +151,7 @@ public final class TableRuntime {
         return firstRead;
     }
 
-    /** @param comparison compares the declared tables, and returns whether any has not fitted yet. It must not block */
+    /** Sets the step that compares the declared tables. It returns whether any has not fitted yet, and never blocks. */
     public void compareTablesWith(BooleanSupplier comparison) {
         tableComparison = comparison;
     }
