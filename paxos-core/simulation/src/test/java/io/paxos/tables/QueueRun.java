@@ -269,14 +269,20 @@ final class QueueRun {
                     .submit(update -> QUEUE.retry(update, failed.item().id(), nowMicros()), 60_000, end -> openCalls--);
         }
         drain();
+        long calmMicros = nowMicros();
         List<ItemLife> calm = enqueueWithoutFaults();
         drain();
+        // A tiny witness can be full, and hold up a node's commands. No worker can renew a lease through that.
+        boolean hasLogStalled = run.longestWaitMicrosSince(calmMicros) > 1_000L * POLICY.leaseMillis() / 2;
+        run.ends.merge(hasLogStalled ? "StalledLog" : "CalmLog", 1, Integer::sum);
         for (ItemLife life : lives) {
             boolean isOwed = life.enqueue == TableHistory.End.ANSWERED && !life.mayBeRemoved;
             boolean isBarred = life.enqueue == TableHistory.End.NO_EFFECT || life.isRemovedInTime;
             assertTrue(!isOwed || life.successes > 0, () -> life + " is lost");
             assertTrue(!isBarred || life.deliveries == 0, () -> life + " must not be delivered");
-            assertTrue(!calm.contains(life) || life.deliveries <= 1, () -> life + " is repeated without a fault");
+            assertTrue(
+                    !calm.contains(life) || hasLogStalled || life.deliveries <= 1,
+                    () -> life + " is repeated without a fault");
             run.ends.merge(life.deliveries > 1 ? "Redelivered" : "Item", 1, Integer::sum);
         }
         assertEquals(

@@ -107,8 +107,18 @@ final class TableRun {
     private final @Nullable QueueRun queue;
 
     private @Nullable IndexRun indexes;
+    private final List<CommandWait> waits = new ArrayList<>();
     private boolean hasFaults = true;
     private long lastOperation;
+
+    private static final class CommandWait {
+        final long beginMicros;
+        long endMicros = Long.MAX_VALUE;
+
+        CommandWait(long beginMicros) {
+            this.beginMicros = beginMicros;
+        }
+    }
 
     TableRun(long seed) {
         var scheduler = new VirtualTimeScheduler(seed);
@@ -262,7 +272,21 @@ final class TableRun {
     }
 
     void submit(SimulatedNode node, byte[] command, long timeoutMillis, Consumer<CommandOutcome> listener) {
-        node.submit(OperationPayload.of(++lastOperation, command), timeoutMillis, listener::accept);
+        var wait = new CommandWait(cluster.nowMicros());
+        waits.add(wait);
+        node.submit(OperationPayload.of(++lastOperation, command), timeoutMillis, outcome -> {
+            wait.endMicros = cluster.nowMicros();
+            listener.accept(outcome);
+        });
+    }
+
+    /** Returns the longest time for which the log has left a command unanswered, of those since a time. */
+    long longestWaitMicrosSince(long sinceMicros) {
+        return waits.stream()
+                .filter(wait -> wait.beginMicros >= sinceMicros)
+                .mapToLong(wait -> Math.min(wait.endMicros, cluster.nowMicros()) - wait.beginMicros)
+                .max()
+                .orElse(0);
     }
 
     void onEnd(TableHistory.Call call, TableHistory.End end, @Nullable String answer) {

@@ -34,6 +34,7 @@ class TableSimulationTest {
             assertTrue(ends.get("ANSWERED") > 100 * seeds, ends::toString);
             assertTrue(ends.keySet().containsAll(List.of("Unknown", "TimedOut", "Refused", "Full")), ends::toString);
             assertTrue(ends.get("Item") > 10 * seeds && ends.get("Redelivered") > seeds, ends::toString);
+            assertTrue(20 * ends.getOrDefault("StalledLog", 0) < ends.get("CalmLog"), ends::toString);
         }
     }
 
