@@ -99,9 +99,9 @@ public final class TableCheck implements AutoCloseable {
     public void assertNew(Table<?, ?>... tables) {
         for (Table<?, ?> table : tables) {
             if (tables().exists(table)) {
-                throw new AssertionError(
-                        "the backup already has the table " + table
-                                + ", or this test has written to it; call assertFits, choose another name, or call assertNew first");
+                throw new AssertionError("the backup already has the table " + table
+                        + ", or this test has written to it; call assertFits,"
+                        + " choose another name, or call assertNew first");
             }
             var _ = tables().check(table);
         }

@@ -54,6 +54,7 @@ final class RenamedFields {
         checkArgument(
                 unknown.isEmpty() || absent.isEmpty(),
                 "it has the unknown fields " + unknown + ", and lacks the fields " + absent
-                        + ". For a rename, declare @JsonAlias. Otherwise keep the former field while stored values have it");
+                        + ". For a rename, declare @JsonAlias."
+                        + " Otherwise keep the former field while stored values have it");
     }
 }

@@ -334,7 +334,7 @@ class AttendanceTest {
         assertTrue(hasLeft.get());
     }
 
-    /** The lost directory was never out, and has reported its failure. The leader learns of the new one from the log. */
+    /** The lost directory was never out, and has reported its failure. Only the log reveals the new one. */
     @Test
     void aNewDirectoryThatHasAcknowledgedTheCommandPreventsItsSkip() {
         var waiting = new TurnedCluster(
