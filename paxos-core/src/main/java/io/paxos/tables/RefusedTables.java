@@ -31,7 +31,7 @@ final class RefusedTables {
 
     record Refusal(String reason, boolean endsReadiness) {}
 
-    /** @param declarations have one name. If one fits, another can be the base from which it is derived */
+    /** The declarations of one name. One of them must fit, because a constant can be only the base of another. */
     private record Suspect(List<Table<?, ?>> declarations, boolean endsReadiness, AtomicBoolean isLogged) {
         Suspect(List<Table<?, ?>> declarations, boolean endsReadiness) {
             this(declarations, endsReadiness, new AtomicBoolean());
@@ -54,7 +54,7 @@ final class RefusedTables {
         });
     }
 
-    /** Call this when a name has begun to stand for other rows. Any declaration fits a table that does not exist. */
+    /** Call this after a rename to this name. The earlier comparison may have found no table, which always fits. */
     void compareAgain(String name) {
         List<Table<?, ?>> declarations = declared.get(name);
         if (declarations != null) {
@@ -85,7 +85,7 @@ final class RefusedTables {
         return suspects.isEmpty();
     }
 
-    /** @param isCurrent false while the node still applies the log. A table that fits such a state is compared again */
+    /** @param isCurrent false while the node catches up. A table that fits its stale state is compared again later */
     List<Refusal> findIn(RowSource state, boolean isCurrent) {
         List<Refusal> refusals = new ArrayList<>();
         suspects.forEach((name, suspect) -> {

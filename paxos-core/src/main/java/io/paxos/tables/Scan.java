@@ -38,8 +38,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An update may write while it iterates. It meets the rows that were in the range at the start, each once, in their
  * former order and with their present values. It omits a row that it has meanwhile deleted or moved out of the range.
- * It must not delete a row between that row's {@code hasNext()} and {@code next()}, or the latter throws.
- * The update runs again if another update changes the part that it has passed.
+ * If it deletes a row that {@code hasNext()} has announced, {@code next()} throws.
+ *
+ * <p>An update runs again if another update changes the part that it has passed.
  *
  * @param <K> the type of the keys
  * @param <V> the type of the values

@@ -245,7 +245,7 @@ final class UpdateRunner {
         return batcher.detach(slow, nowMillis());
     }
 
-    /** The batch of another node can activate a queued turn, and only a tick notices that. */
+    /** Returns false also while this node is queued for a turn, because only a tick notices when that turn begins. */
     boolean isIdle() {
         synchronized (this) {
             if (!batcher.isIdle()) {
