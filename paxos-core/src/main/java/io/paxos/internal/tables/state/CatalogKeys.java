@@ -93,6 +93,10 @@ public final class CatalogKeys {
         return key[0] == CATALOGS && key.length == RowKeys.PREFIX_BYTES;
     }
 
+    static boolean isEntry(byte[] key) {
+        return key[0] == ENTRIES && key.length >= RowKeys.PREFIX_BYTES;
+    }
+
     /** Returns whether the meaning of this key depends on a catalog. */
     static boolean hasCatalog(byte[] key) {
         return RowKeys.isRow(key) || (key.length >= RowKeys.PREFIX_BYTES && (key[0] == ENTRIES || key[0] == PROGRESS));

@@ -16,6 +16,7 @@ final class RowStore {
     private static final int OVERHEAD_BYTES = 80;
 
     private final CapturableMap tree = new CapturableMap();
+    private final TableSizes sizes = new TableSizes();
 
     private long bytes;
     private long requestBytes;
@@ -47,6 +48,10 @@ final class RowStore {
 
     long requestBytes() {
         return requestBytes;
+    }
+
+    TableSizes sizes() {
+        return sizes;
     }
 
     long digest() {
@@ -83,6 +88,7 @@ final class RowStore {
         long size = sizeOf(key, stored.length - Long.BYTES);
         bytes += sign * size;
         requestBytes += RowKeys.belongsToRequest(key) ? sign * size : 0;
+        sizes.count(key, size, sign);
         digest += sign * RowHash.ofRow(key, stored);
         return size;
     }

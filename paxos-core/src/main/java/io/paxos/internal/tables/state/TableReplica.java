@@ -131,6 +131,11 @@ public final class TableReplica implements StateMachine {
         state.rows.tree().discard(capture.view);
     }
 
+    /** Returns the size of the table or queue whose rows begin with the prefix, without a scan. */
+    public synchronized TableSize sizeOf(byte[] prefix) {
+        return state.rows.sizes().of(prefix);
+    }
+
     public synchronized TableUsage usage() {
         return new TableUsage(state.rows.bytes(), state.rows.requestBytes(), state.replacedBytes, state.budgets);
     }
