@@ -47,6 +47,8 @@ public enum ProblemCode {
     CLOCK,
     /** A witness cannot trim its log, or is the only other holder of some entries. */
     WITNESS,
+    /** The tables have nearly used their quota, or exceed what this node offers. */
+    QUOTA,
     /** A {@link MonitoredTask} fails or hangs. */
     TASK,
     /** Messages or transactions between groups make no progress. */

@@ -13,6 +13,11 @@ public interface MachineServices {
         return List.of();
     }
 
+    /** Returns the reasons for the health that get the code {@code quota}. Never blocks. */
+    default List<String> quotaProblems() {
+        return List.of();
+    }
+
     /** Ends the work while the node can still store its results. Waits for a bounded time. */
     default void finishWork() {}
 

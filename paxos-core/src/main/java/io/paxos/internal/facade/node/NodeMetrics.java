@@ -27,7 +27,7 @@ public final class NodeMetrics implements ServerMeters {
         this.metrics = new NodeMetricSet(node);
     }
 
-    /** Returns all gauges and counters. The list changes with the members, the holds and the queues. */
+    /** Returns all gauges and counters. The list changes with the members, the holds, the tables and the queues. */
     @Override
     public List<Metric> all() {
         var parts = List.of(metrics.exported(), node.machineServices().metrics());

@@ -360,6 +360,7 @@ public final class RunningNode implements RunningServer {
         if (stopOutcome == null) {
             problems.addAll(HealthReasons.of(status, configuration, command, namesSilent));
             problems.addAll(runtime.tasks().problems());
+            problems.addAll(ProblemCode.QUOTA.problems(machineServices.quotaProblems()));
             problems.addAll(ProblemCode.OPEN_PORT.problems(gateway.openEndpoints()));
         } else {
             problems.add(ProblemCode.STOPPED.problem(

@@ -40,7 +40,7 @@ public record ScopedMetric(Metric metric, Scope scope, DoubleSupplier value) {
         return of(name, false, "seconds", description, () -> millis.getAsDouble() / 1_000);
     }
 
-    static ScopedMetric bytes(String name, String description, DoubleSupplier value) {
+    public static ScopedMetric bytes(String name, String description, DoubleSupplier value) {
         return of(name, false, "bytes", description, value);
     }
 

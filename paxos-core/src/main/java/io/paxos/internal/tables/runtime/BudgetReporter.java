@@ -5,6 +5,7 @@ import io.paxos.NodeStatus;
 import io.paxos.PaxosNode;
 import io.paxos.internal.base.log.Loggers;
 import io.paxos.internal.facade.RunningServers;
+import io.paxos.internal.tables.batch.CallEnd;
 import io.paxos.internal.tables.state.BatchSender;
 import io.paxos.internal.tables.state.MemberBudgets;
 import io.paxos.internal.tables.state.TableReplica;
@@ -29,6 +30,7 @@ final class BudgetReporter {
     private final BatchSender limiting;
     private final BatchSender unlimited;
     private final long silentMillisMax;
+    private final QuotaLog quotaLog;
 
     /** The sender that the log holds, if the last check has found it right. It saves each batch a check. */
     private volatile @Nullable BatchSender settled;
@@ -40,6 +42,7 @@ final class BudgetReporter {
     BudgetReporter(PaxosNode node, TableReplica replica, BatchSender sender) {
         this.node = node;
         this.replica = replica;
+        this.quotaLog = new QuotaLog(node.node());
         this.limiting = sender;
         this.unlimited = new BatchSender(sender.node(), MemberBudgets.UNLIMITED, sender.retentionMillis());
         long timeoutMillis = RunningServers.of(node).configuration().electionTimeoutMaxMillis();
@@ -82,6 +85,20 @@ final class BudgetReporter {
             announcement = node.execute(UpdateBatchCodec.encode(new UpdateBatch(sender, 0, departed, List.of())));
         }
         return isCurrent;
+    }
+
+    /** Logs the begin and the end of a shortage. */
+    void logUse(long nowMillis) {
+        quotaLog.onCheck(problems(), replica.usage().bytes(), nowMillis);
+    }
+
+    /** Counts and logs a refused update. Any thread may call this. */
+    void onRefusal(CallEnd.Full full) {
+        quotaLog.onRefusal(() -> describeUse(replica.usage(), full.concernsRequests()), UpdateRunner.nowMillis());
+    }
+
+    long refusals() {
+        return quotaLog.refusals();
     }
 
     /** Returns why this node must stop, or null. No quota protects a node that does not limit the others. */

@@ -79,7 +79,9 @@ final class QueueMetrics {
                             ScopedMetric.seconds(
                                     "paxos.queue.held",
                                     "Time for which a worker has held the oldest running item",
-                                    this::heldMillis))
+                                    this::heldMillis),
+                            ScopedMetric.bytes("paxos.queue.size", "Size of a queue's items", () ->
+                                    (double) replica.sizeOf(keys.prefix()).bytes()))
                     .map(metric -> metric.withTag("queue", keys.name()).metric());
         }
 

@@ -51,7 +51,7 @@ public final class TableRuntime {
         this.replica = replica;
         this.reads = new ReadCaptures(replica, sender.budgetBytes());
         this.budget = new BudgetReporter(node, replica, sender);
-        this.updates = new UpdateRunner(node, replica, budget::sender, reads, this::fail);
+        this.updates = new UpdateRunner(node, replica, budget::sender, budget::onRefusal, reads, this::fail);
         this.watches = new TableWatches(node, replica, this::fail);
         this.jobs = new BackgroundJobs(node, replica);
         this.queues = new RunningQueues(this, new QueueMetrics(replica));
@@ -59,7 +59,7 @@ public final class TableRuntime {
     }
 
     public void start() {
-        RunningServers.of(node).attach(queues);
+        RunningServers.of(node).attach(new TableServices(queues, new TableMetrics(replica, budget::refusals), budget));
         timer.setDaemon(true);
         timer.setUncaughtExceptionHandler((ended, thrown) -> fail(thrown));
         timer.start();
@@ -178,6 +178,7 @@ public final class TableRuntime {
             long now = UpdateRunner.nowMillis();
             if (now >= nextCheckMillis) {
                 nextCheckMillis = now + (budget.announceIfDue(now) ? IDLE_TICK_MILLIS : 5 * TICK_MILLIS);
+                budget.logUse(now);
                 watches.connect();
                 var _ = awaitsTables(); // A node without probes must also notice that its tables fit, or log why not.
                 String reason = budget.reasonToStop();
@@ -217,8 +218,7 @@ public final class TableRuntime {
 
     /** Returns the reasons for the health. */
     public List<String> problems() {
-        List<String> problems = new ArrayList<>(budget.problems());
-        problems.addAll(updates.problems());
+        List<String> problems = new ArrayList<>(updates.problems());
         problems.addAll(watches.problems());
         problems.addAll(jobs.problems());
         problems.addAll(queues.problems());

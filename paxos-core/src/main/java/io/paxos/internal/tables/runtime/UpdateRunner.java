@@ -50,6 +50,7 @@ final class UpdateRunner {
     private final ReadCaptures reads;
     private final TableReplica replica;
     private final Supplier<BatchSender> sender;
+    private final Consumer<CallEnd.Full> onFull;
     private final CallbackDispatcher threads;
     private final UpdateCallbacks callbacks;
     private final Consumer<Throwable> onError;
@@ -69,12 +70,14 @@ final class UpdateRunner {
             PaxosNode node,
             TableReplica replica,
             Supplier<BatchSender> sender,
+            Consumer<CallEnd.Full> onFull,
             ReadCaptures reads,
             Consumer<Throwable> onError) {
         this.reads = reads;
         this.node = node;
         this.replica = replica;
         this.sender = sender;
+        this.onFull = onFull;
         this.onError = onError;
         this.threads = new CallbackDispatcher("paxos-" + node.node() + "-tables", null, onError);
         this.callbacks = new UpdateCallbacks("paxos-" + node.node() + "-tables-slow", onError);
@@ -123,6 +126,9 @@ final class UpdateRunner {
         List<Runnable> tasks = new ArrayList<>();
         for (UpdateCall each : ended) {
             FutureCall call = (FutureCall) each;
+            if (call.end() instanceof CallEnd.Full full) {
+                onFull.accept(full);
+            }
             if (call.isAwaited || call.equals(arriving)) {
                 call.complete();
             } else {

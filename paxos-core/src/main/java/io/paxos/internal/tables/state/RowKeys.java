@@ -50,6 +50,11 @@ public final class RowKeys {
         return key;
     }
 
+    /** Returns the keys of the declarations of all tables. */
+    public static KeySpan allDeclarations() {
+        return KeySpan.startingWith(new byte[] {DECLARATIONS});
+    }
+
     /** Returns the key of the request with this encoded id. */
     public static byte[] requestOf(byte[] id) {
         return concat(new byte[] {REQUESTS}, id);

@@ -18,7 +18,7 @@ final class TableSizes {
         if (!isRow && !CatalogKeys.isEntry(key)) {
             return;
         }
-        Long table = RowKeys.tableOf(key);
+        long table = RowKeys.tableOf(key);
         Sums sums = sumsByTable.computeIfAbsent(table, _ -> new Sums());
         sums.rows += isRow ? sign : 0;
         sums.bytes += sign * bytes;

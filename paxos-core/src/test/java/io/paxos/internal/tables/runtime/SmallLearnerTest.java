@@ -42,7 +42,7 @@ class SmallLearnerTest {
                 tables.update(rows -> rows.put(BLOBS, 1, new byte[30_000]));
                 cluster.await(
                         "the learner's warning",
-                        () -> runtime.problems().toString().contains("offers only 20000"));
+                        () -> learner.health().reasons().toString().contains("offers only 20000"));
                 assertTrue(learner.isReady());
 
                 tables.update(rows -> rows.put(BLOBS, 2, new byte[30_000]));
