@@ -109,7 +109,8 @@ final class AdminRoutes implements HttpConnection.Routes {
         InfoFields fields = InfoFields.parse(info(current).text());
         StatusPage page = new StatusPage(fields, current == null ? new ActivityHistory() : current.history(), settings);
         if (!(current instanceof AttachedHost attachedHost)) {
-            return page.html(Instant.now());
+            return page.html(
+                    current == null ? List.of() : current.server().metrics().all(), Instant.now());
         }
         PaxosHost<?> host = attachedHost.host();
         var figures = new GroupMeter(attachedHost.layout().rates()).measure(host);

@@ -93,13 +93,17 @@ final class PrometheusText {
         text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
     }
 
-    /** Label values need no escapes, because they are names of clusters, ids and constants. */
+    /** The name of a table can contain quotes and backslashes. */
+    private static String escape(String labelValue) {
+        return labelValue.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+    }
+
     private void sample(String name, Map<String, String> tags, double value) {
         Map<String, String> labels = new TreeMap<>(LABEL_ORDER);
         labels.putAll(nodeLabels);
         labels.putAll(tags);
         StringJoiner list = new StringJoiner(",", "{", "} ");
-        labels.forEach((label, labelValue) -> list.add(label + "=\"" + labelValue + "\""));
+        labels.forEach((label, labelValue) -> list.add(label + "=\"" + escape(labelValue) + "\""));
         String number = Double.isInfinite(value) ? (value > 0 ? "+Inf" : "-Inf") : Double.toString(value);
         text.append(name).append(list).append(number).append('\n');
     }

@@ -25,8 +25,9 @@ record StatusPage(InfoFields info, ActivityHistory history, AdminSettings settin
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    String html(Instant now) {
-        return html(escape(info.role()), sections(now), now);
+    /** Writes the page of a node with these metrics. */
+    String html(List<Metric> metrics, Instant now) {
+        return html(escape(info.role()), sections(metrics, now), now);
     }
 
     /**
@@ -67,7 +68,7 @@ record StatusPage(InfoFields info, ActivityHistory history, AdminSettings settin
                         LibraryVersion.TEXT);
     }
 
-    private String sections(Instant now) {
+    private String sections(List<Metric> metrics, Instant now) {
         return banner()
                 + tiles()
                 + section("full", "Members", members())
@@ -75,6 +76,7 @@ record StatusPage(InfoFields info, ActivityHistory history, AdminSettings settin
                 + section("narrow", "Leader changes", leaderChanges(now))
                 + section("half", "Writes through this node, last minute", writeStatistics())
                 + section("half", "Log and storage", storage())
+                + new TablesSection(metrics).html()
                 + applicationSection();
     }
 
