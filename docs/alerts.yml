@@ -250,6 +250,21 @@ groups:
           summary: "A hold has lost entries on {{ $labels.node }} of {{ $labels.cluster }}{{ with $labels.group }} group {{ . }}{{ end }}"
           description: The node's log names the reader. Let it catch up now, because other members may have the entries.
 
+      - alert: PaxosQuotaAlmostFull
+        expr: paxos_health_problems{code="quota"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The tables on {{ $labels.node }} of {{ $labels.cluster }} are near their quota, or beyond it"
+          description: The status page shows each table. Delete rows, or raise the heap or bytesMax of the node that it names.
+
+      - alert: PaxosQuotaFull
+        expr: sum by (cluster) (increase(paxos_quota_refusals_total[5m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The quota of the tables of {{ $labels.cluster }} refuses updates"
+          description: Delete rows, or raise the heap or bytesMax of the node that the log names.
+
       - alert: PaxosQueueItemsFailed
         # Each node reports the same items. The minimum ignores a node that is behind.
         expr: min by (cluster, queue) (paxos_queue_items{state="failed"}) > 0

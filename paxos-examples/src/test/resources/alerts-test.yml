@@ -180,6 +180,22 @@ tests:
           - {labels: '{alertname="PaxosHoldDropped",node="n1",group="2"}', value: 1}
   - interval: 1m
     input_series:
+      - {series: 'paxos_health_problems{cluster="a",node="n1",code="quota"}', values: 1+0x20}
+      - {series: 'paxos_health_problems{cluster="b",node="n1",code="quota"}', values: 0+0x20}
+      - {series: 'paxos_quota_refusals_total{cluster="a",node="n1"}', values: 0+0x6 1+0x13}
+      - {series: 'paxos_quota_refusals_total{cluster="b",node="n1"}', values: 7+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="PaxosQuotaAlmostFull",cluster="a"}', value: 1}
+          - {labels: '{alertname="PaxosQuotaFull",cluster="a"}', value: 1}
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="PaxosQuotaAlmostFull",cluster="a"}', value: 1}
+  - interval: 1m
+    input_series:
       - {series: 'paxos_queue_items{cluster="a",node="n1",queue="mails",state="failed"}', values: 1+0x10}
       - {series: 'paxos_queue_items{cluster="a",node="n1",queue="hooks",state="due"}', values: 9+0x10}
       - {series: 'paxos_queue_delay_seconds{cluster="a",node="n1",queue="hooks"}', values: 301+0x10}

@@ -11,6 +11,7 @@ import io.paxos.PaxosNode;
 import io.paxos.build.Prerequisites;
 import io.paxos.examples.kv.resp.RespProbe;
 import io.paxos.model.Position;
+import io.paxos.tables.Table;
 import io.paxos.tables.TableMachine;
 import io.paxos.tables.Tables;
 import io.paxos.tables.WorkQueue;
@@ -50,6 +51,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("slow")
 class MonitoringTest {
     private static final Path ALERTS = Path.of("..", "docs", "alerts.yml").toAbsolutePath();
+    private static final Pattern OF_TABLES = Pattern.compile("paxos_(queue|quota|table)_");
 
     @TempDir
     Path home;
@@ -120,7 +122,7 @@ class MonitoringTest {
 
     @Test
     void aScrapeHasExactlyTheDocumentedMetricsAndAgreesWithJmx() throws Exception {
-        String ofQueues = scrapeWithQueue();
+        String ofTables = scrapeWithTables();
         for (int node = 0; node < KvCluster.NODES; node++) {
             cluster.embed(
                     node,
@@ -148,7 +150,7 @@ class MonitoringTest {
             findAll("(paxos_\\w+)", Files.readString(ALERTS)).stream()
                     .filter(name -> !name.startsWith("paxos_group"))
                     .forEach(name -> assertTrue(
-                            (name.startsWith("paxos_queue_") ? ofQueues : scrape).contains(name + "{"), name));
+                            (OF_TABLES.matcher(name).find() ? ofTables : scrape).contains(name + "{"), name));
             assertSamePositiveValue(node, "commands.done", "commands_total{outcome=\"done\"}");
             assertSamePositiveValue(node, "slots.applied", "slots_applied{}");
             assertSamePositiveValue(node, "member.reachable.n2", "member_reachable{member=\"n2\"}");
@@ -167,8 +169,8 @@ class MonitoringTest {
         eventually("the metrics of n3 disappear", () -> !scrape(0).contains("member=\"n3\""));
     }
 
-    /** The key-value server has no tables, so another node shows the metrics of a queue. */
-    private static String scrapeWithQueue() throws IOException {
+    /** The key-value server has no tables, so another node shows the metrics of tables and queues. */
+    private static String scrapeWithTables() throws IOException {
         Duration timeout = Duration.ofMinutes(1);
         try (var nodes = TestCluster.builder(TableMachine::new)
                         .voters(1)
@@ -178,6 +180,7 @@ class MonitoringTest {
                         AdminServer.on("127.0.0.1", 0).server(nodes.node(1)).start()) {
             Tables tables = nodes.machine(nodes.node(1)).tables().withTimeout(timeout);
             tables.update(rows -> rows.enqueue(WorkQueue.of("mails", Codec.LONG), 1L));
+            tables.update(rows -> rows.put(Table.of("counts", Long.class, Codec.LONG), 1L, 1L));
             return HttpAnswer.get(admin.localAddress().getPort(), "/metrics").body();
         }
     }
@@ -192,7 +195,7 @@ class MonitoringTest {
             PaxosNode replica = hosts.host(1).group(1).orElseThrow().node();
             replica.reader().hold("audit", Position.FIRST).join();
             await(0, "/metrics", 200, "paxos_log_hold_limit_bytes");
-            scrape = scrape(0) + TransactionCommandsTest.scrapeAfterTransaction() + scrapeWithQueue();
+            scrape = scrape(0) + TransactionCommandsTest.scrapeAfterTransaction() + scrapeWithTables();
         }
         Set<String> ofReplicas = findAll("(paxos_\\w+)\\{[^}]*group=", scrape);
         for (String rule : Files.readString(ALERTS).split("- alert: ", -1)) {
@@ -258,14 +261,20 @@ class MonitoringTest {
     }
 
     /** A rate needs writes between two scrapes. The comparison drops a result that is not a number. */
-    private void assertDashboardHasData(int port) {
+    private void assertDashboardHasData(int port) throws IOException {
         JsonNode panels = new JsonMapper()
                 .readTree(ALERTS.resolveSibling("dashboard.json"))
                 .get("panels");
         List<String> queries = panels.findValuesAsString("expr");
-        assertEquals(15, queries.size());
+        assertEquals(22, queries.size());
+        String ofTables = scrapeWithTables();
         for (String template : queries) {
             String query = template.replace("$cluster", "paxos-kv").replace("$__rate_interval", "1m") + " >= 0";
+            if (OF_TABLES.matcher(query).find()) {
+                findAll("(paxos_\\w+)", query).forEach(name -> assertTrue(ofTables.contains(name + "{"), name));
+                awaitResult(port, "absent(" + query + ")");
+                continue;
+            }
             KvCluster.await(
                     "data for " + query,
                     () -> RespProbe.ask(cluster.port(0), "SET key value").startsWith("+OK") && hasResult(port, query));
