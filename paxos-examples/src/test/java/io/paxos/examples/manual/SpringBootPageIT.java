@@ -81,10 +81,56 @@ class SpringBootPageIT {
             }
             """;
 
+    /** Passes real failures of tables to the page's handler. Its answers must not quote a row. */
+    private static final String TABLE_FAILURES = """
+            package quotas;
+
+            import io.paxos.PaxosException;
+            import io.paxos.tables.*;
+            import io.paxos.testing.TestCluster;
+            import io.paxos.typed.Codec;
+            import java.nio.charset.StandardCharsets;
+            import java.util.List;
+
+            public class TableFailures {
+                record User(String mail) {}
+
+                public static List<String> answers() {
+                    try (var cluster = TestCluster.of(1, () -> new TableMachine().bytesMax(20_000))) {
+                        Tables tables = cluster.machine(cluster.node(1)).tables();
+                        var api = new Quotas.Api(tables);
+                        var raw = Table.of("quotas", String.class, Codec.BYTES);
+                        var users = Table.of("users", Long.class, User.class);
+                        users.unique("mail");
+                        byte[] unreadable = "{\\"left\\":\\"private\\"}".getBytes(StandardCharsets.UTF_8);
+                        api.take("acme", "request-1");
+                        tables.update(rows -> rows.put(users, 1L, new User("ann")));
+                        tables.update(rows -> rows.put(raw, "odd", unreadable));
+                        return List.of(
+                                answer(api, () -> api.take("other", "request-1")),
+                                answer(api, () -> tables.update(rows -> rows.put(users, 2L, new User("ann")))),
+                                answer(api, () -> api.take("odd", "request-2")),
+                                answer(api, () -> tables.update(rows -> rows.put(raw, "big", new byte[20_000]))));
+                    }
+                }
+
+                static String answer(Quotas.Api api, Runnable request) {
+                    try {
+                        request.run();
+                        return "200";
+                    } catch (PaxosException failure) {
+                        var answer = api.failed(failure);
+                        return answer.getStatusCode().value() + " " + answer.getBody();
+                    }
+                }
+            }
+            """;
+
     /** Runs the page's Spring tests in one JVM. Spring's own extension needs a newer JUnit than this project has. */
     private static final String SPRING_TESTS = """
             package shop;
 
+            import java.util.List;
             import org.springframework.test.context.TestContextManager;
 
             public class SpringTests {
@@ -92,6 +138,9 @@ class SpringBootPageIT {
                     prepare(new ShopTest()).aChangeIsVisible();
                     prepare(new WebTest()).theReplyIsJson();
                     prepare(new quotas.QuotasTest()).aRepeatedRequestTakesNothing();
+                    var expected = List.of("400 REQUEST_ID_REUSED", "400 DUPLICATE", "503 INCOMPATIBLE", "503 FULL");
+                    var answers = quotas.TableFailures.answers();
+                    if (!answers.equals(expected)) throw new AssertionError(answers);
                     prepare(new FailingNodeTest()).theJvmOutlivesTheNode();
                     System.exit(0);
                 }
@@ -116,7 +165,7 @@ class SpringBootPageIT {
     @BeforeAll
     static void compile() throws IOException {
         List<String> sources = new ArrayList<>(ShopProject.sources());
-        sources.addAll(List.of(EARLY_FAILURE, FAILING_NODE, SPRING_TESTS));
+        sources.addAll(List.of(EARLY_FAILURE, FAILING_NODE, TABLE_FAILURES, SPRING_TESTS));
         ShopProject.compile(sources, project);
     }
 
