@@ -3,6 +3,7 @@ package io.paxos;
 
 import io.paxos.internal.facade.backup.DirectoryBackups;
 import io.paxos.internal.facade.backup.GroupBackups;
+import io.paxos.internal.node.backup.RestoreWriter;
 import io.paxos.internal.node.runtime.WallClock;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Copies the state of a node into a file, and makes a new cluster from such a file or from a surviving directory.
@@ -112,18 +114,47 @@ public final class Backup {
             BackupListener listener,
             RestoreOption... options)
             throws IOException {
-        List<RestoreOption> chosen = List.of(options);
         return DirectoryBackups.restoreAt(
-                WallClock.epochMicros(), source, newDirectory, cluster, node, listener, writer -> {
-                    if (chosen.contains(RestoreOption.KEEP_AGREED_TIME)) {
-                        writer.keepAgreedTime();
-                    }
-                    if (chosen.contains(RestoreOption.RESET_COMMIT_TIME)) {
-                        writer.resetCommitTime(0);
-                    }
-                    if (chosen.contains(RestoreOption.SKIP_FAILED_COMMANDS)) {
-                        writer.skipFailedCommands();
-                    }
-                });
+                WallClock.epochMicros(), source, newDirectory, cluster, node, listener, setupOf(options));
+    }
+
+    /**
+     * Like {@link #restore(Path, Path, ClusterId, NodeId, RestoreOption...)}, for the state at an earlier slot or time.
+     * New positions are also higher than those that the restore leaves out. Agreed time advances by the age of the
+     * selected slot. A source may be a running node, but stop the old cluster before clients use the new one.
+     *
+     * @throws IOException also if a running node has deleted a needed file since {@link PastState#of}
+     */
+    public static RestoreReport restore(
+            PastState state, Path newDirectory, ClusterId cluster, NodeId node, RestoreOption... options)
+            throws IOException {
+        return restore(state, newDirectory, cluster, node, LOGGING, options);
+    }
+
+    /** Like {@link #restore(PastState, Path, ClusterId, NodeId, RestoreOption...)}, and reports to the listener. */
+    public static RestoreReport restore(
+            PastState state,
+            Path newDirectory,
+            ClusterId cluster,
+            NodeId node,
+            BackupListener listener,
+            RestoreOption... options)
+            throws IOException {
+        return DirectoryBackups.restorePast(state.plan, newDirectory, cluster, node, listener, setupOf(options));
+    }
+
+    private static Consumer<RestoreWriter> setupOf(RestoreOption... options) {
+        List<RestoreOption> chosen = List.of(options);
+        return writer -> {
+            if (chosen.contains(RestoreOption.KEEP_AGREED_TIME)) {
+                writer.keepAgreedTime();
+            }
+            if (chosen.contains(RestoreOption.RESET_COMMIT_TIME)) {
+                writer.resetCommitTime(0);
+            }
+            if (chosen.contains(RestoreOption.SKIP_FAILED_COMMANDS)) {
+                writer.skipFailedCommands();
+            }
+        };
     }
 }

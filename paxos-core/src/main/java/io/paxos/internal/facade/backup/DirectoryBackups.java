@@ -15,6 +15,11 @@ import io.paxos.internal.host.agent.HostIdentity;
 import io.paxos.internal.model.SnapshotId;
 import io.paxos.internal.node.backup.BackupFile;
 import io.paxos.internal.node.backup.BackupWriter;
+import io.paxos.internal.node.backup.PastBackup;
+import io.paxos.internal.node.backup.PastDirectory;
+import io.paxos.internal.node.backup.PastPlan;
+import io.paxos.internal.node.backup.PastSource;
+import io.paxos.internal.node.backup.PastSources;
 import io.paxos.internal.node.backup.RestoreWriter;
 import io.paxos.internal.node.backup.RestoredSlots;
 import io.paxos.internal.node.runtime.WallClock;
@@ -33,6 +38,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -106,11 +112,7 @@ public final class DirectoryBackups {
             Consumer<RestoreWriter> setup)
             throws IOException {
         Path target = PathCheck.resolve(newDirectory);
-        checkIo(!Files.exists(target) || Files.isDirectory(target), newDirectory + " is not a directory");
-        var files = new FileStorage(target, false);
-        RestoreWriter writer = new RestoreWriter(
-                files, cluster, node, new SecureRandom(), epochMicros, new ListenerObserver(listener));
-        writer.checkTablesWith(DirectoryBackups::decodeExchange);
+        RestoreWriter writer = restorerOf(newDirectory, cluster, node, listener, epochMicros);
         setup.accept(writer);
         if (Files.isDirectory(PathCheck.resolve(source))) {
             requireOneLog(source, "Name the directory of one replica, which is in its subdirectory groups");
@@ -122,6 +124,51 @@ public final class DirectoryBackups {
         } catch (SnapshotException unusable) {
             throw BackupFile.explain(source, unusable);
         }
+    }
+
+    /** Reads the sources of a past state, and selects the latest one. */
+    public static PastPlan readPast(List<Path> paths) throws IOException {
+        List<PastSource> sources = new ArrayList<>();
+        for (Path path : paths) {
+            if (Files.isDirectory(PathCheck.resolve(path))) {
+                requireOneLog(path, "Only a cluster with one log can return to a slot or a time");
+                sources.add(new PastDirectory(
+                        new FileStorage(path), DirectoryProbes.hasStore(path), () -> WallClock.epochMicros() / 1_000));
+            } else {
+                sources.add(PastBackup.read(path));
+            }
+        }
+        return PastPlan.of(new PastSources(sources));
+    }
+
+    /**
+     * Restores a past state.
+     *
+     * @param setup configures the writer
+     */
+    public static RestoreReport restorePast(
+            PastPlan plan,
+            Path newDirectory,
+            ClusterId cluster,
+            NodeId node,
+            BackupListener listener,
+            Consumer<RestoreWriter> setup)
+            throws IOException {
+        RestoreWriter writer = restorerOf(newDirectory, cluster, node, listener, WallClock.epochMicros());
+        setup.accept(writer);
+        return finishRestore(PathCheck.resolve(newDirectory), writer.restorePast(plan));
+    }
+
+    private static RestoreWriter restorerOf(
+            Path newDirectory, ClusterId cluster, NodeId node, BackupListener listener, long epochMicros)
+            throws IOException {
+        Path target = PathCheck.resolve(newDirectory);
+        checkIo(!Files.exists(target) || Files.isDirectory(target), newDirectory + " is not a directory");
+        var files = new FileStorage(target, false);
+        RestoreWriter writer = new RestoreWriter(
+                files, cluster, node, new SecureRandom(), epochMicros, new ListenerObserver(listener));
+        writer.checkTablesWith(DirectoryBackups::decodeExchange);
+        return writer;
     }
 
     /** The first start would find malformed tables too late, because the old replicas of a group have stopped then. */

@@ -102,11 +102,7 @@ final class BackupContent implements Closeable {
 
     /** Adds the last votes of a stopped node that has always been the only voter. Its own vote is a quorum. */
     void addVotesOfOnlyVoter(InspectedJournal.Owner owner) throws IOException {
-        Founding founding = owner.founding();
-        if (log == null
-                || founding == null
-                || owner.history() != null
-                || !founding.membership().voters().equals(List.of(owner.member()))) {
+        if (log == null || !hasAlwaysVotedAlone(owner)) {
             return;
         }
         Proposal vote = log.voteIn(lastSlot() + 1);
@@ -115,6 +111,13 @@ final class BackupContent implements Closeable {
             addChosenValues(log);
             vote = log.voteIn(lastSlot() + 1);
         }
+    }
+
+    static boolean hasAlwaysVotedAlone(InspectedJournal.Owner owner) {
+        Founding founding = owner.founding();
+        return founding != null
+                && owner.history() == null
+                && founding.membership().voters().equals(List.of(owner.member()));
     }
 
     /** Returns the last slot of the content, or 0 if it is empty. */

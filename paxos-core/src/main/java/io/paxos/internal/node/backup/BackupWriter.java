@@ -39,9 +39,9 @@ public final class BackupWriter {
     private static final String DIRECT_RESTORE = "; if the node cannot run, restore from its directory";
 
     /** Maximum number of readings of a running node's log. The pause between two of them doubles. */
-    private static final int READINGS_MAX = 6;
+    static final int READINGS_MAX = 6;
 
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Storage storage;
     private final BackupObserver observer;

@@ -27,13 +27,22 @@ final class OldTimes {
 
     /** Reads the tables, and the log of a backup, which it also passes on. Call it before {@link #onLogEntry}. */
     void read(SnapshotSource snapshot, Consumer<Proposal> onEntry) throws IOException {
+        read(snapshot, snapshot.meta().isRestored(), onEntry);
+    }
+
+    /** Like {@link #read(SnapshotSource, Consumer)}, without the log. */
+    void readTables(SnapshotSource snapshot) throws IOException {
+        read(snapshot, false, entry -> {});
+    }
+
+    private void read(SnapshotSource snapshot, boolean readsLog, Consumer<Proposal> onEntry) throws IOException {
         agreedMillis = snapshot.meta().agreedTimeMillis();
         SnapshotReader reader = snapshot.reader(bytes -> {});
         try {
             byte[] tables = reader.sessions();
             tableCheck.accept(tables);
             commitMicros = CommitTimeSection.read(GroupSections.skip(tables));
-            if (snapshot.meta().isRestored()) {
+            if (readsLog) {
                 var unusedBytes = reader.readToEnd();
                 reader.readLog(onEntry.andThen(entry -> onLogEntry(entry.value())));
             }

@@ -61,14 +61,25 @@ final class RestoreTiming {
         }
     }
 
-    /** Finds the last write to a survivor's directory. */
+    /** @param epochMillis a time at which the restored slots were already chosen */
+    void useSlotDate(long epochMillis) {
+        backupMicros = TimeUnit.MILLISECONDS.toMicros(epochMillis);
+    }
+
     void useFileDates(Storage directory) throws IOException {
+        modifiedMicros = lastWriteMicrosOf(directory);
+    }
+
+    /** Returns the time of the last write to a node's directory, or 0 if that is unknown. */
+    static long lastWriteMicrosOf(Storage directory) throws IOException {
+        long micros = 0;
         for (String name : directory.list()) {
             FileStatus status = directory.status(name);
             if (status != null && status.modified() != null) {
-                modifiedMicros = Math.max(modifiedMicros, status.modified().to(TimeUnit.MICROSECONDS));
+                micros = Math.max(micros, status.modified().to(TimeUnit.MICROSECONDS));
             }
         }
+        return micros;
     }
 
     /**

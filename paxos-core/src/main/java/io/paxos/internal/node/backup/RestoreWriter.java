@@ -76,6 +76,7 @@ public final class RestoreWriter {
     private boolean skipsFailedCommands;
     private boolean skipsIfSourceHasFailed;
     private boolean isPlainLog;
+    private long highestOmittedSlot;
     private BackupEntries backupEntries = entries -> {};
     private SourceFailures failures = new SourceFailures();
     private Consumer<byte[]> tableCheck = tables -> {};
@@ -110,15 +111,7 @@ public final class RestoreWriter {
 
     /** Restores a backup, or a single snapshot file. */
     public RestoredSlots restoreBackup(SnapshotSource backup) throws IOException {
-        ClusterId oldCluster = backup.meta().cluster();
-        if (oldCluster == null && groupCheck != null) {
-            throw new IllegalArgumentException("a plain snapshot does not name its group; use a backup or a directory");
-        } else if (oldCluster == null) {
-            observer.warning(
-                    "a plain snapshot does not name its cluster; make sure that '" + cluster + "' is a new name");
-        } else {
-            checkOldName(oldCluster);
-        }
+        checkOldNameIfKnown(backup.meta().cluster());
         timing.useBackupDate(backup.meta().backupEpochMillis());
         LongConsumer progress = bytes -> observer.progress(bytes, backup.bytes());
         isPlainLog = backup.meta().chain() == SnapshotMeta.PLAIN_LOG_CHAIN && range == null;
@@ -128,6 +121,29 @@ public final class RestoreWriter {
         long first = PlainLog.firstEntrySlotOf(backup);
         backupEntries = moved -> backup.copyLog(first, backup.meta().slot(), moved, progress);
         return write(membershipsOf(backup.meta()), OldState.beforeEntries(backup, first), null, progress);
+    }
+
+    /** Restores a past state. If its saved state is damaged, starts from an older one. */
+    public RestoredSlots restorePast(PastPlan plan) throws IOException {
+        checkOldNameIfKnown(plan.sources().cluster());
+        RestoreDirectory.requireEmpty(target);
+        plan.sources().timeOf(plan.slot()).ifPresent(time -> timing.useSlotDate(time.toEpochMilli()));
+        highestOmittedSlot = plan.sources().highestSlot();
+        SourceFailures skips = plan.findLaterSkips();
+        for (PastSources.Start start : plan.starts()) {
+            try (SnapshotSource saved = start.source().openState(start.slot())) {
+                List<Membership> old = saved == null ? List.of(start.source().membership()) : membershipsOf(saved.meta());
+                OldState state = plan.stateFrom(start, saved, skips, observer);
+                long total = state.bytes() + plan.sources().logBytes();
+                return write(old, state, null, bytes -> observer.progress(Math.min(bytes, total), total));
+            } catch (SnapshotException failed) {
+                if (failed.kind() != SnapshotException.Kind.DAMAGED) {
+                    throw failed;
+                }
+                observer.warning("skipped the damaged saved state of slot " + start.slot() + " in " + start.source());
+            }
+        }
+        throw new IOException("each saved state that leads to slot " + plan.slot() + " is damaged; add a backup");
     }
 
     /**
@@ -292,6 +308,17 @@ public final class RestoreWriter {
         timing.clusterMicros = clusterMicros;
     }
 
+    private void checkOldNameIfKnown(@Nullable ClusterId oldCluster) {
+        if (oldCluster == null && groupCheck != null) {
+            throw new IllegalArgumentException("a plain snapshot does not name its group; use a backup or a directory");
+        } else if (oldCluster == null) {
+            observer.warning(
+                    "a plain snapshot does not name its cluster; make sure that '" + cluster + "' is a new name");
+        } else {
+            checkOldName(oldCluster);
+        }
+    }
+
     private void checkOldName(ClusterId oldCluster) {
         if (groupCheck != null) {
             groupCheck.accept(oldCluster);
@@ -308,7 +335,7 @@ public final class RestoreWriter {
 
     private RestoredSlots write(List<Membership> old, OldState state, @Nullable SurvivingLog log, LongConsumer progress)
             throws IOException {
-        long highestSlot = Math.max(state.slot(), log == null ? 0 : log.highestSlot());
+        long highestSlot = Math.max(state.slot(), log == null ? highestOmittedSlot : log.highestSlot());
         long floor = slotAbove(range == null ? highestSlot : highestSlot + 1);
         Membership membership = new Membership(
                 1,

@@ -46,6 +46,10 @@ final class SourceFailures {
         return failure.call().hasThrown() ? SkipNote.Kind.FAILED : SkipNote.Kind.ENDED;
     }
 
+    void addSkipped(Skip skip) {
+        add(SkipNote.Kind.SKIPPED, skip);
+    }
+
     private void add(SkipNote.Kind kind, Skip skip) {
         notesBySlot
                 .computeIfAbsent(skip.position().slot(), slot -> new ArrayList<>())

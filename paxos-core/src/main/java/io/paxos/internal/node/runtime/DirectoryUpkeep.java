@@ -5,8 +5,11 @@ import io.paxos.internal.base.ThrowingRunnable;
 import io.paxos.internal.base.health.MonitoredTask;
 import io.paxos.internal.base.health.TaskHealth;
 import io.paxos.internal.base.log.Loggers;
+import io.paxos.internal.journal.SlotTimes;
+import io.paxos.internal.journal.SlotTimesFile;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.node.driver.Driver;
+import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.internal.node.work.FoundingPermit;
 import io.paxos.internal.node.work.JoinsFile;
 import io.paxos.internal.node.work.PermitWatch;
@@ -24,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Follows the {@link FoundingPermit} and stores the {@link AgeLedger} and the {@link JoinsFile}. A lone node and a
- * host's placement have one instance each, and a group's replica has none.
+ * Follows the {@link FoundingPermit}, and stores the {@link AgeLedger}, the {@link JoinsFile} and the
+ * {@link SlotTimesFile}. A lone node and a host's placement have one instance each, and a group's replica has none.
  */
 final class DirectoryUpkeep {
     private static final Logger LOG = Loggers.of(DirectoryUpkeep.class);
@@ -35,6 +38,10 @@ final class DirectoryUpkeep {
     private final JoinsFile joins;
     private final AgeLedger ages;
     private final @Nullable ReplicaDiskAge replicaAge;
+
+    /** Null if the directory cannot be the source of a past state. */
+    private final @Nullable SlotTimesFile times;
+
     private final Executor fileThread;
     private final TaskHealth tasks;
     private final AtomicBoolean isQueued = new AtomicBoolean();
@@ -56,6 +63,10 @@ final class DirectoryUpkeep {
         this.name = node.name();
         this.permit = new PermitWatch(files.permit(), recovered, node.settings().plan(), driver, inbox);
         this.joins = new JoinsFile(node.directory(), driver.autoJoin());
+        boolean hasPastStates = node.environment().isAlone()
+                && !recovered.self().isWitness()
+                && !node.settings().options().retention().isLogTheState();
+        this.times = hasPastStates ? new SlotTimesFile(node.directory()) : null;
         this.fileThread = fileThread;
         this.tasks = tasks;
         this.ages = new AgeLedger(
@@ -82,30 +93,39 @@ final class DirectoryUpkeep {
         }
     }
 
-    /**
-     * Queues the work that is due. Called regularly, and never blocks.
-     *
-     * @param belongsToCluster whether the directory has stored a founding
-     */
-    void poll(boolean belongsToCluster) {
+    /** Queues the work that is due. Called regularly, and never blocks. */
+    void poll(DriverStatus status) {
         if (isQueued.compareAndSet(false, true)) {
+            var mark = new SlotTimes.Mark(status.replica().knownChosen(), WallClock.epochMicros() / 1_000);
             fileThread.execute(() -> {
                 isQueued.set(false);
-                attempt(MonitoredTask.PERMIT, () -> permit.poll(belongsToCluster));
+                attempt(MonitoredTask.PERMIT, () -> permit.poll(belongsToCluster(status)));
                 attempt(MonitoredTask.AGES, this::storeAges);
                 attempt(MonitoredTask.JOINS, joins::storeChanges);
+                attempt(MonitoredTask.TIMES, () -> storeTime(status, mark));
             });
         }
     }
 
     /** Stores the last changes, and deletes a permit that was used a moment ago. The file thread must have ended. */
-    void finish(boolean belongsToCluster) throws IOException {
-        permit.poll(belongsToCluster);
+    void finish(DriverStatus status) throws IOException {
+        permit.poll(belongsToCluster(status));
         ages.store();
         if (replicaAge != null) {
             replicaAge.finish();
         }
         joins.storeChanges();
+    }
+
+    /** Returns whether the directory has stored a founding. */
+    private static boolean belongsToCluster(DriverStatus status) {
+        return status.cluster().membership() != null;
+    }
+
+    private void storeTime(DriverStatus status, SlotTimes.Mark mark) throws IOException {
+        if (times != null && belongsToCluster(status)) {
+            times.add(status.replica().founding(), mark, status.floor());
+        }
     }
 
     private void storeAges() throws IOException {

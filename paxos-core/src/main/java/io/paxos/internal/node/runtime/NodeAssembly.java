@@ -161,7 +161,7 @@ final class NodeAssembly {
         shutdown.runAtEnd(volume::close);
         shutdown.runBeforeUnlock(() -> {
             if (upkeep != null) {
-                upkeep.finish(belongsToCluster());
+                upkeep.finish(publisher.status());
             }
         });
         this.commands = new LocalCommands(
@@ -213,16 +213,12 @@ final class NodeAssembly {
             }
             components.freeSpace().refresh(fileThread);
             if (upkeep != null) {
-                upkeep.poll(belongsToCluster());
+                upkeep.poll(publisher.status());
             }
         };
         long stopAfterMillis = settings.options().disk().stopAfterMillis();
         Runnable check = () -> shutdown.attempt(checks);
         return new CoreWatchdog(stop, inbox.ticks(), stopAfterMillis, loop::iterations, check, shutdown::shutDown);
-    }
-
-    private boolean belongsToCluster() {
-        return publisher.status().cluster().membership() != null;
     }
 
     private NodeLoad loadOf(CoreLoop loop) {
