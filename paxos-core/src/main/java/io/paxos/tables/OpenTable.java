@@ -31,6 +31,10 @@ final class OpenTable<K, V> implements IndexedRows.Refusals {
     OpenTable(Table<K, V> table, RowSource source) {
         this.table = table;
         this.source = source;
+        if (source.isRemote()) {
+            source.expect(KeySpan.of(CatalogKeys.catalogOf(table.lastPrefix())));
+            source.expect(KeySpan.of(RowKeys.declarationOf(table.lastPrefix())));
+        }
         CatalogRow row = CatalogRow.peek(source, table.prefix);
         this.prefix = row.prefix();
         try {

@@ -3,14 +3,14 @@ package io.paxos.tables;
 
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.tables.runtime.QueueRunner;
-import io.paxos.internal.tables.runtime.TableRuntime;
+import io.paxos.internal.tables.runtime.TableAccess;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The threads that handle the items of a queue on one node. {@link Tables#work} starts them. They close when the node
- * begins to close, and in Spring when the context does. Thread-safe.
+ * or client begins to close, and in Spring when the context does. Thread-safe.
  */
 public final class QueueWorkers implements AutoCloseable {
     private static final int THREADS_MAX = 1_024;
@@ -36,7 +36,7 @@ public final class QueueWorkers implements AutoCloseable {
     private QueueWorkers() {}
 
     static <T> QueueWorkers startAfter(
-            CompletableFuture<TableRuntime> started, WorkQueue<T> queue, int threads, ItemHandler<T> handler) {
+            CompletableFuture<? extends TableAccess> started, WorkQueue<T> queue, int threads, ItemHandler<T> handler) {
         Objects.requireNonNull(queue, "queue");
         Objects.requireNonNull(handler, "handler");
         AllowedRange.require("threads", threads, 1, THREADS_MAX);
@@ -45,7 +45,7 @@ public final class QueueWorkers implements AutoCloseable {
         return workers;
     }
 
-    private synchronized <T> void start(TableRuntime runtime, WorkQueue<T> queue, int threads, ItemHandler<T> handler) {
+    private synchronized <T> void start(TableAccess runtime, WorkQueue<T> queue, int threads, ItemHandler<T> handler) {
         if (!isClosed) {
             runner = runtime.queues()
                     .start(queue.rows, queue.policy, threads, item -> handler.handle(new QueueItem<>(queue, item)));

@@ -12,17 +12,23 @@ import io.paxos.internal.tables.batch.RowSource;
 import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.queue.ItemPlace;
 import io.paxos.internal.tables.state.KeySpan;
+import io.paxos.internal.tables.state.RowKeys;
 import io.paxos.internal.tables.state.StoredRow;
+import io.paxos.internal.tables.state.TableLimits;
 import io.paxos.typed.Codec;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +54,7 @@ public final class Rows {
     private final IdentityHashMap<Table<?, ?>, OpenTable<?, ?>> opened = new IdentityHashMap<>(2);
     private final Consumer<Table<?, ?>> onUse;
     private @Nullable Thread owner = Thread.currentThread();
-    private long slot = -1;
+    private @Nullable LongSupplier slot;
 
     /** @param onUse receives each table that the function uses */
     Rows(TableDeclarations declarations, RowSource source, Consumer<Table<?, ?>> onUse) {
@@ -64,9 +70,35 @@ public final class Rows {
      * @throws TableException if the row cannot be decoded. In an update, also if this code would lose a field of it
      */
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
+        expect(table, key);
         OpenTable<K, V> open = use(table);
         byte[] encoded = open.findKeyOf(key);
         return encoded == null ? Optional.empty() : find(open, encoded);
+    }
+
+    /**
+     * Like {@link #get(Table, Object)} for each key, but a remote client fetches the rows together.
+     *
+     * @return the rows that exist, in the order of the given keys
+     */
+    public <K, V> Map<K, V> getAll(Table<K, V> table, Collection<? extends K> keys) {
+        keys.forEach(key -> expect(table, key));
+        Map<K, V> found = new LinkedHashMap<>();
+        for (K key : keys) {
+            get(table, key).ifPresent(value -> found.put(key, value));
+        }
+        return found;
+    }
+
+    /** Lets a remote client fetch a row together with its catalog. */
+    private <K> void expect(Table<K, ?> table, K key) {
+        if (source.isRemote()) {
+            requireOpen();
+            byte[] encoded = table.keys.encode(key);
+            if (encoded.length <= TableLimits.KEY_BYTES_MAX) {
+                source.expect(KeySpan.of(RowKeys.concat(table.lastPrefix(), encoded)));
+            }
+        }
     }
 
     private <V> Optional<V> find(OpenTable<?, V> table, byte[] key) {
@@ -105,6 +137,7 @@ public final class Rows {
      */
     public <K, V> V put(Table<K, V> table, K key, V value) {
         UpdateAttempt attempt = requireUpdate();
+        expect(table, key);
         byte[] encodedKey = use(table).keyOf(key);
         byte[] encodedValue = table.encodeValue(value);
         OpenTable<K, V> open = useForWrite(table);
@@ -129,6 +162,7 @@ public final class Rows {
      */
     public <K> boolean delete(Table<K, ?> table, K key) {
         UpdateAttempt attempt = requireUpdate();
+        expect(table, key);
         OpenTable<K, ?> open = use(table);
         byte[] encoded = open.findKeyOf(key);
         if (encoded == null || attempt.get(encoded) == null) {
@@ -239,11 +273,10 @@ public final class Rows {
      * @throws IllegalStateException in an update or a watch
      */
     public long slot() {
-        checkState(slot >= 0, "only the rows of Tables.read have a slot");
-        return slot;
+        return checkPresent(slot, "only the rows of Tables.read have a slot").getAsLong();
     }
 
-    Rows atSlot(long lastSlot) {
+    Rows atSlot(LongSupplier lastSlot) {
         slot = lastSlot;
         return this;
     }

@@ -11,6 +11,7 @@ import io.paxos.internal.tables.batch.CallFailures;
 import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.codec.OrderedText;
 import io.paxos.internal.tables.state.CompactRequests;
+import io.paxos.internal.tables.state.KeySpan;
 import io.paxos.internal.tables.state.RowKeys;
 import io.paxos.internal.tables.state.TableLimits;
 import io.paxos.typed.Codec;
@@ -50,6 +51,9 @@ final class StoredRequest<R extends @Nullable Object> {
     /** Returns a function that returns the stored result, or else runs the given one and stores its result. */
     Function<Rows, R> around(Function<Rows, R> function, UpdateAttempt attempt, boolean isCompact) {
         return rows -> {
+            if (attempt.isRemote()) {
+                attempt.expect(KeySpan.of(compactKey));
+            }
             byte[] stored = attempt.get(key);
             if (stored != null) {
                 return resultIn(stored, 0, HASH_BYTES);

@@ -218,6 +218,12 @@ public final class Table<K, V> {
         return fit;
     }
 
+    /** Returns the prefix that the rows had at the last use. It serves only to fetch them early. */
+    byte[] lastPrefix() {
+        TableFit fit = lastFit;
+        return fit == null ? prefix : fit.prefix;
+    }
+
     /** Returns the bytes that follow the prefix. */
     byte[] encodeKey(@Nullable Object key) {
         return CallFailures.requireSize(keySubject, keys.encode(key), TableLimits.KEY_BYTES_MAX);

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of comparing one {@link Table} with one state of its catalog. Immutable. */
 final class TableFit {
+    /** The bytes with which the rows begin. */
+    final byte[] prefix;
+
     /** The catalog that the cluster has. */
     final Catalog stored;
 
@@ -52,6 +55,7 @@ final class TableFit {
 
     /** @throws IllegalArgumentException if the table's record does not fit the catalog */
     TableFit(Table<?, ?> table, CatalogRow row) {
+        this.prefix = row.prefix();
         this.bytes = row.bytes();
         this.stored = row.decode(table.name());
         this.declaration = stored.names().getFirst() + " with the key " + table.keys.name();

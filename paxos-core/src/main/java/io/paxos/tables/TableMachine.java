@@ -12,6 +12,7 @@ import io.paxos.PaxosNode;
 import io.paxos.Snapshot;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.tables.runtime.ReadCaptures;
+import io.paxos.internal.tables.runtime.TableAccess;
 import io.paxos.internal.tables.runtime.TableRuntime;
 import io.paxos.internal.tables.state.BatchSender;
 import io.paxos.internal.tables.state.TableLimits;
@@ -116,7 +117,7 @@ public final class TableMachine implements NodeAwareStateMachine {
 
     /** Like {@link #tables}, for a framework. If no node runs this machine at the first use, the action starts it. */
     public Tables tablesAfter(Runnable start) {
-        Supplier<TableRuntime> runtime = () -> {
+        Supplier<TableAccess> runtime = () -> {
             if (tables == null) {
                 start.run();
             }
@@ -181,7 +182,12 @@ public final class TableMachine implements NodeAwareStateMachine {
 
     @Override
     public byte[] apply(Entry entry) {
-        return replica.apply(entry);
+        byte[] result = replica.apply(entry);
+        TableRuntime runtime = started.getNow(null);
+        if (runtime != null) {
+            runtime.onApplied(entry, result);
+        }
+        return result;
     }
 
     @Override
@@ -207,15 +213,25 @@ public final class TableMachine implements NodeAwareStateMachine {
     @Override
     public void restore(DataInput in) throws IOException {
         replica.restore(in);
+        onRestored();
     }
 
     @Override
     public Optional<Runnable> prepareRestore(DataInput in) throws IOException {
-        return replica.prepareRestore(in);
+        return replica.prepareRestore(in).map(install -> () -> {
+            install.run();
+            onRestored();
+        });
+    }
+
+    private void onRestored() {
+        if (started.isDone()) {
+            started.join().onRestored();
+        }
     }
 
     @Override
     public byte[] query(byte[] query) {
-        return replica.query(query);
+        return started.isDone() ? started.join().answer(query) : replica.query(query);
     }
 }

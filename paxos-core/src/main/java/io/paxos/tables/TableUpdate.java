@@ -34,7 +34,7 @@ final class TableUpdate<R extends @Nullable Object> extends FutureCall {
     private final @Nullable StoredRequest<R> request;
 
     /** Completes only for a caller that does not wait. */
-    final CompletableFuture<R> future = new CommandFuture<>();
+    private final CompletableFuture<R> future = new CommandFuture<>();
 
     /** A waiting caller takes the end itself, because a future would wrap some exceptions. */
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -85,9 +85,14 @@ final class TableUpdate<R extends @Nullable Object> extends FutureCall {
         }
     }
 
-    /** Waits for the end. Each failure shows the caller's stack trace, an exception of the function as suppressed. */
+    CompletableFuture<R> start() {
+        tables.runtime().submit(this);
+        return future;
+    }
+
+    /** Makes the update. Each failure shows the caller's stack trace, an exception of the function as suppressed. */
     R await() {
-        tables.runtime().await(this, ended);
+        tables.runtime().submitAndWait(this, ended);
         if (end() instanceof CallEnd.Returned) {
             return result();
         }
@@ -142,7 +147,7 @@ final class TableUpdate<R extends @Nullable Object> extends FutureCall {
     }
 
     private String healthSuffix() {
-        List<String> reasons = tables.runtime().node().health().reasons();
+        List<String> reasons = tables.runtime().healthReasons();
         return reasons.isEmpty() ? "" : "; " + String.join("; ", reasons);
     }
 }

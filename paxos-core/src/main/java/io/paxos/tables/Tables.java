@@ -7,15 +7,16 @@ import io.paxos.NodeBuilder;
 import io.paxos.OverloadedException;
 import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
-import io.paxos.ReadResult;
+import io.paxos.ReplicatedLog;
 import io.paxos.ResultGoneException;
 import io.paxos.UnknownOutcomeException;
 import io.paxos.Watch;
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.base.PlainText;
-import io.paxos.internal.tables.runtime.ReadCaptures;
-import io.paxos.internal.tables.runtime.TableRuntime;
-import io.paxos.internal.tables.state.StateCapture;
+import io.paxos.internal.facade.ClusterLink;
+import io.paxos.internal.tables.batch.OpenState;
+import io.paxos.internal.tables.batch.RowSource;
+import io.paxos.internal.tables.runtime.TableAccess;
 import io.paxos.typed.Codec;
 import java.time.Duration;
 import java.util.List;
@@ -30,8 +31,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and changes the tables through one node. Any member will do. {@link TableMachine#tables} returns the instance.
- * Thread-safe.
+ * Reads and changes the tables. {@link TableMachine#tables} returns the instance of a member, and {@link #on} that of a
+ * remote client. Thread-safe.
  *
  * <pre>{@code
  * long left = tables.update(rows -> {
@@ -48,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  * whether an update has committed. It has no token; use {@link #updateOnce} to make a retry safe.
  */
 public final class Tables {
-    private final Supplier<TableRuntime> runtimes;
-    private final CompletableFuture<TableRuntime> started;
+    private final Supplier<TableAccess> runtimes;
+    private final CompletableFuture<? extends TableAccess> started;
     final TableUpkeep upkeep = new TableUpkeep(this);
     final TableDeclarations declarations;
     final boolean runsTwice;
@@ -59,16 +60,16 @@ public final class Tables {
 
     /** @param runtimes returns the same runtime each time, and may first start its node */
     Tables(
-            Supplier<TableRuntime> runtimes,
-            CompletableFuture<TableRuntime> started,
+            Supplier<TableAccess> runtimes,
+            CompletableFuture<? extends TableAccess> started,
             TableDeclarations declarations,
             boolean runsTwice) {
         this(runtimes, started, declarations, runsTwice, null);
     }
 
     private Tables(
-            Supplier<TableRuntime> runtimes,
-            CompletableFuture<TableRuntime> started,
+            Supplier<TableAccess> runtimes,
+            CompletableFuture<? extends TableAccess> started,
             TableDeclarations declarations,
             boolean runsTwice,
             @Nullable Duration ownTimeout) {
@@ -79,7 +80,24 @@ public final class Tables {
         this.ownTimeout = ownTimeout;
     }
 
-    TableRuntime runtime() {
+    /**
+     * Returns the tables of the cluster to which a {@code PaxosClient} is connected. Never blocks. They have the rights
+     * of its login and its timeout, and end with it. Each call for one client returns the same instance.
+     *
+     * <p>A function reads from one member, and each read of it can cost a round trip. {@link Rows#getAll} needs only
+     * one. If that member fails, an update runs again, and a read fails with a transient exception.
+     *
+     * @throws IllegalArgumentException if the argument is no remote client
+     */
+    public static Tables on(ReplicatedLog client) {
+        // Each wrapper of a client forwards this call.
+        if (client.requiringRelease(0) instanceof ClusterLink link) {
+            return RemoteTables.of(link);
+        }
+        throw new IllegalArgumentException("Tables.on needs a PaxosClient; on a member, call TableMachine.tables");
+    }
+
+    TableAccess runtime() {
         return runtimes.get();
     }
 
@@ -119,14 +137,14 @@ public final class Tables {
      * come from a state that was current during the call.
      *
      * <p>A thread of the library runs the function, so thread locals do not reach it. A slow function delays the
-     * others for about 200 ms, and then continues next to them.
+     * others for about 200 ms, and then continues next to them. A remote client runs it on the caller's thread.
      *
      * @return the result of the run that has committed; may be null
      * @throws PaxosException if the update has not completed. An interrupted caller keeps its interrupt status
      * @throws IllegalStateException if the caller is itself the function of an update or a read
      */
     public <R extends @Nullable Object> R update(Function<Rows, R> function) {
-        return upkeep.whenReady(() -> start(function, null, true).await());
+        return upkeep.whenReady(() -> updateOf(function, null, true).await());
     }
 
     /**
@@ -135,7 +153,7 @@ public final class Tables {
      * {@link OverloadedException}.
      */
     public <R extends @Nullable Object> CompletableFuture<R> updateAsync(Function<Rows, R> function) {
-        return start(function, null, false).future;
+        return updateOf(function, null, false).start();
     }
 
     /**
@@ -156,21 +174,19 @@ public final class Tables {
     /** Like {@link #updateOnce(String, String, Class, Function)}, with your own format for the result. */
     public <R> R updateOnce(String requestId, String fingerprint, Codec<R> result, Function<Rows, R> function) {
         var request = new StoredRequest<>(requestId, fingerprint, result);
-        return upkeep.whenReady(() -> start(function, request, true).await());
+        return upkeep.whenReady(() -> updateOf(function, request, true).await());
     }
 
     /** Like {@link #updateOnce(String, String, Codec, Function)}, with the future of {@link #updateAsync}. */
     public <R> CompletableFuture<R> updateOnceAsync(
             String requestId, String fingerprint, Codec<R> result, Function<Rows, R> function) {
-        return start(function, new StoredRequest<>(requestId, fingerprint, result), false).future;
+        return updateOf(function, new StoredRequest<>(requestId, fingerprint, result), false).start();
     }
 
-    private <R extends @Nullable Object> TableUpdate<R> start(
+    private <R extends @Nullable Object> TableUpdate<R> updateOf(
             Function<Rows, R> function, @Nullable StoredRequest<R> request, boolean isBlocking) {
         FunctionScope.requireOutside();
-        var update = new TableUpdate<>(this, function, request, isBlocking);
-        runtime().submit(update);
-        return update;
+        return new TableUpdate<>(this, function, request, isBlocking);
     }
 
     /** Calls {@link #read(ReadLevel, Function)} with {@link ReadLevel#LINEARIZABLE}, which is never stale. */
@@ -195,18 +211,15 @@ public final class Tables {
     }
 
     private <R extends @Nullable Object> R readOnce(ReadLevel level, Function<Rows, R> function) {
-        ReadResult<ReadCaptures.OpenCapture> state = captureAt(level);
-        try (ReadCaptures.OpenCapture capture = state.value()) {
-            Rows rows = new Rows(declarations, capture, table -> {}).atSlot(state.slot());
+        try (OpenState state = open(level)) {
+            Rows rows = new Rows(declarations, state, table -> {}).atSlot(state::slot);
             return FunctionScope.run(function, rows, this::usesNewFormats);
         }
     }
 
-    /** Keeps the capture itself out of the caller's frame, so that the end of a long read frees it. */
-    private ReadResult<ReadCaptures.OpenCapture> captureAt(ReadLevel level) {
+    private OpenState open(ReadLevel level) {
         try {
-            ReadResult<StateCapture> state = runtime().capture(level, timeout());
-            return new ReadResult<>(runtime().reads().open(state.value()), state.slot(), state.age());
+            return runtime().open(level, timeout());
         } catch (TimeoutException late) {
             throw new TableException(TableException.Reason.TIMEOUT, "the node has not answered a read in time", late);
         } catch (InterruptedException interrupted) {
@@ -226,7 +239,7 @@ public final class Tables {
     public Watch watch(Table<?, ?> table, Consumer<Rows> listener) {
         Objects.requireNonNull(listener, "listener");
         FunctionScope.requireOutside();
-        return runtime().watches().start(table.prefix, PlainText.oneLine(table.name()), () -> show(listener));
+        return runtime().watch(table.prefix, PlainText.oneLine(table.name()), state -> show(state, listener));
     }
 
     /**
@@ -331,14 +344,12 @@ public final class Tables {
         return QueueWorkers.startAfter(started, queue, threads, handler);
     }
 
-    private void show(Consumer<Rows> listener) {
-        try (ReadCaptures.OpenCapture capture = runtime().reads().open()) {
-            Rows rows = new Rows(declarations, capture, used -> {});
-            try {
-                listener.accept(rows);
-            } finally {
-                rows.close();
-            }
+    private void show(RowSource state, Consumer<Rows> listener) {
+        Rows rows = new Rows(declarations, state, used -> {});
+        try {
+            listener.accept(rows);
+        } finally {
+            rows.close();
         }
     }
 }

@@ -38,6 +38,7 @@ import java.util.stream.Stream;
  *   <li>{@code host.relay} uses {@code node.apply} and {@code node.work} for the values of reads and pages.
  *   <li>{@code consumer} uses {@code tables.state} to recognize the entries that a store in tables causes.
  *   <li>{@code tables} uses {@code base.jvm} for the future of an update.
+ *   <li>{@code tables} uses {@code facade} for the link of a remote client.
  *   <li>{@code tables.runtime} uses {@code node.callback}, so that a blocked callback delays no other update.
  *   <li>{@code tables.runtime} uses {@code facade} for the node's limit of commands, and its switch of formats.
  *   <li>{@code testing} uses {@code tables} to run each function twice, and {@code typed} to check each step.
@@ -60,7 +61,7 @@ final class LayerTable {
     static final Set<String> PURE = names(
             "base model message protocol node.client node.figures node.time",
             "group.exchange group.sender host.placement host.relay host.courier simulation.synod",
-            "tables.state tables.batch tables.queue");
+            "tables.state tables.batch tables.queue tables.remote");
 
     /** Each row that may log uses this one. */
     private static final String LOG = "base.log";
@@ -139,16 +140,17 @@ final class LayerTable {
         row("tables.queue", API, "base tables.state tables.batch");
         row("tables.codec", "base");
         row("tables.catalog", API, "base json tables.state tables.batch tables.codec");
+        row("tables.remote", API, "base model tables.state tables.batch tables.catalog");
         row(
                 "tables.runtime",
                 API,
-                "base tables.queue",
+                "base tables.queue tables.remote",
                 "tables.catalog model node.callback facade tables.state tables.batch");
         row(
                 "tables",
                 API,
                 "tables.catalog base base.jvm json model typed tables.state tables.batch tables.codec tables.runtime",
-                "tables.queue");
+                "tables.queue facade");
         row("testing", API, "base base.jvm model storage transport facade tables typed");
 
         // No other row may use these, because their libraries can be absent at run time.

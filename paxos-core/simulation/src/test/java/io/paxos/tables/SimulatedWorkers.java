@@ -7,6 +7,7 @@ import io.paxos.internal.tables.queue.NodeOrder;
 import io.paxos.internal.tables.queue.QueueDispatcher;
 import io.paxos.internal.tables.queue.QueueStep;
 import io.paxos.internal.tables.state.RowKeys;
+import io.paxos.internal.tables.state.StateCapture;
 import java.util.SplittableRandom;
 
 /** The workers of one simulated process. It gives the production dispatcher virtual time, and a wrong clock. */
@@ -65,7 +66,13 @@ final class SimulatedWorkers {
             });
         }
         if (dispatcher.nextPollMicros() <= nowMicros) {
-            dispatcher.poll(tables.replica(), order, nowMicros).forEach(this::submit);
+            QueueDispatcher.ItemSearch search = dispatcher.prepare(order, nowMicros);
+            if (search != null) {
+                StateCapture state = tables.replica().capture();
+                search.runIn(state);
+                tables.replica().discard(state);
+            }
+            dispatcher.poll(search, nowMicros).forEach(this::submit);
         }
     }
 

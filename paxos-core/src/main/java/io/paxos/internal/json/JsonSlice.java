@@ -51,13 +51,24 @@ public final class JsonSlice {
 
     /** Returns the fields of an object, in their order. */
     public Map<String, JsonSlice> members() {
+        return members(false);
+    }
+
+    /** Like {@link #members}, but refuses an object that has a name twice. */
+    public Map<String, JsonSlice> distinctMembers() {
+        return members(true);
+    }
+
+    private Map<String, JsonSlice> members(boolean mustBeDistinct) {
         require(isObject());
         Map<String, JsonSlice> members = new LinkedHashMap<>();
         for (int at = skipSpace(json, start + 1); byteAt(at) != '}'; ) {
             var name = new JsonSlice(json, members.isEmpty() ? at : after(',', at));
             require(name.isText());
             var value = new JsonSlice(json, after(':', skipSpace(json, name.end)));
-            members.put(name.content(), value);
+            if (members.put(name.content(), value) != null && mustBeDistinct) {
+                throw new IllegalArgumentException("the field " + name.content() + " occurs twice");
+            }
             at = skipSpace(json, value.end);
         }
         return members;

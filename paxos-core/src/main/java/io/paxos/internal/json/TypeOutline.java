@@ -11,7 +11,7 @@ import java.util.Set;
  * @param type such as {@code long}, {@code Instant}, {@code enum}, {@code list of object} or {@code any}
  * @param isPrimitive whether a missing value is read as 0 or false
  * @param containsItself whether an object of this class can occur again inside it, where it counts as {@code any}
- * @param constants the stored names of an enum
+ * @param constants the stored names of an enum. An object has the field of its {@code @JsonTypeInfo} here
  * @param fields those of an object, also inside lists and maps. A sealed type has those of all its kinds
  */
 public record TypeOutline(
@@ -64,6 +64,12 @@ public record TypeOutline(
                 && !type.equals(OBJECT)
                 && !type.startsWith(LIST)
                 && !type.startsWith(MAP);
+    }
+
+    /** Returns whether the innermost value is a number or a boolean that can be null. */
+    public boolean isBoxed() {
+        String innermost = type.substring(type.lastIndexOf(' ') + 1);
+        return !isPrimitive && (isNumber(innermost) || innermost.equals("boolean"));
     }
 
     /** Returns the number of maps around the innermost value. */

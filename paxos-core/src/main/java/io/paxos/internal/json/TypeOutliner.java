@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -176,8 +177,18 @@ final class TypeOutliner {
                 TypeOutline.OBJECT,
                 false,
                 kinds.stream().anyMatch(repeated::contains) || repeated.contains(type),
-                List.of(),
+                kindFieldsOf(type),
                 List.copyOf(fields.values()));
+    }
+
+    private static List<String> kindFieldsOf(Class<?> type) {
+        return AnnotationRules.withSupertypes(type)
+                .map(level -> level.getAnnotation(JsonTypeInfo.class))
+                .filter(info -> info != null && info.include() == JsonTypeInfo.As.PROPERTY)
+                .map(info -> info.property().isEmpty() ? info.use().getDefaultPropertyName() : info.property())
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
     }
 
     private static NamedField ofTwoKinds(NamedField one, NamedField other) {

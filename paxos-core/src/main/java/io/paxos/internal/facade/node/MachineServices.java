@@ -3,8 +3,9 @@ package io.paxos.internal.facade.node;
 
 import io.paxos.Metric;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The metrics and the background work that a state machine of the library adds to its node. Thread-safe. */
+/** The metrics and the background work that a state machine of the library adds to its node or client. Thread-safe. */
 public interface MachineServices {
     MachineServices NONE = new MachineServices() {};
 
@@ -16,6 +17,16 @@ public interface MachineServices {
     /** Returns the reasons for the health that get the code {@code quota}. Never blocks. */
     default List<String> quotaProblems() {
         return List.of();
+    }
+
+    /** Returns whether the state machine is that of tables. */
+    default boolean hasTables() {
+        return false;
+    }
+
+    /** Returns why a remote client must not submit this command, or null. Never blocks. */
+    default @Nullable String refusalOfClient(byte[] command) {
+        return null;
     }
 
     /** Ends the work while the node can still store its results. Waits for a bounded time. */

@@ -150,7 +150,13 @@ public final class NodeClientGateway implements SessionGateway {
     private @Nullable Command checkAndMark(Command command) {
         return switch (CommandRules.of(command.kind()).content()) {
             case NOTHING -> command;
-            case ONE_COMMAND -> passes(node.validator.admit(command.payload())) ? command : null;
+            case ONE_COMMAND -> {
+                String refusal = node.machineServices().refusalOfClient(command.payload());
+                if (refusal != null) {
+                    throw new IllegalArgumentException(refusal);
+                }
+                yield passes(node.validator.admit(command.payload())) ? command : null;
+            }
             case CARRIED_COMMANDS -> {
                 List<Submission> decoded = new ArrayList<>(1);
                 Objection objection = objectionToTransaction(command, true, decoded::add);
@@ -180,7 +186,8 @@ public final class NodeClientGateway implements SessionGateway {
 
     @Override
     public Optional<String> validate(byte[] command) {
-        return reasonOf(node.validator.check(command).objection());
+        return Optional.ofNullable(node.machineServices().refusalOfClient(command))
+                .or(() -> reasonOf(node.validator.check(command).objection()));
     }
 
     @Override

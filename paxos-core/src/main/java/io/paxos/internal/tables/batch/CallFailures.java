@@ -18,6 +18,14 @@ public final class CallFailures {
         throw new IllegalArgumentException(outcome + " is no failure");
     }
 
+    /** Returns whether an update should run again after this refusal. */
+    static boolean isTransient(Outcome.Reason reason) {
+        return switch (reason) {
+            case NO_LEADER, OVERLOADED, SESSION_EXPIRED, LOST -> true;
+            case TOO_LARGE, CLOSED, FAILED, INVALID -> false;
+        };
+    }
+
     /** Returns the bytes, or refuses them as too large. The subject begins the message. */
     public static byte[] requireSize(String subject, byte[] bytes, int bytesMax) {
         if (bytes.length > bytesMax) {

@@ -10,6 +10,7 @@ import io.paxos.internal.tables.state.UpdateBatchCodec;
 import io.paxos.internal.tables.state.UpdateRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A batch, from its first update until the log has decided it. Only the {@link UpdateBatcher} changes it. */
@@ -38,7 +39,7 @@ public final class PendingBatch {
 
     PendingBatch(long number, UpdateAttempt attempt) {
         this.number = number;
-        this.version = attempt.version;
+        this.version = Objects.requireNonNull(attempt.batch).version;
     }
 
     PendingBatch(long number, StateCapture capture) {

@@ -2,6 +2,7 @@
 package io.paxos.internal.tables.batch;
 
 import io.paxos.internal.tables.state.KeySpan;
+import io.paxos.internal.tables.state.StateView;
 import io.paxos.internal.tables.state.StoredRow;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,19 @@ public interface RowSource {
         /** Returns the next row, or null at the end. */
         @Nullable
         StoredRow next();
+
+        static Cursor over(StateView state, KeySpan span, boolean isDescending) {
+            return new Cursor() {
+                private KeySpan rest = span;
+
+                @Override
+                public @Nullable StoredRow next() {
+                    StoredRow row = state.first(rest, isDescending);
+                    rest = row == null ? rest : rest.beyond(row.key(), isDescending);
+                    return row;
+                }
+            };
+        }
     }
 
     /** Returns a copy of the value, or null. */
@@ -33,4 +47,12 @@ public interface RowSource {
     default boolean hasWritten(byte[] key) {
         return false;
     }
+
+    /** Returns whether a read can cost a round trip. Only then is it useful to call {@link #expect}. */
+    default boolean isRemote() {
+        return false;
+    }
+
+    /** Announces a read, so that it can share the next round trip. This is no read itself. */
+    default void expect(KeySpan span) {}
 }

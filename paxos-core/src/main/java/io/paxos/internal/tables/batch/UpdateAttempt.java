@@ -5,13 +5,14 @@ import static io.paxos.internal.base.Checks.checkPresent;
 
 import io.paxos.Outcome;
 import io.paxos.internal.tables.state.KeySpan;
-import io.paxos.internal.tables.state.StateCapture;
+import io.paxos.internal.tables.state.StateView;
 import io.paxos.internal.tables.state.StoredRow;
 import io.paxos.internal.tables.state.TableLimits;
 import io.paxos.internal.tables.state.UpdateRecord;
 import io.paxos.internal.tables.state.UpdateRecord.RangeRead;
 import io.paxos.internal.tables.state.UpdateRecord.Read;
 import io.paxos.internal.tables.state.UpdateRecord.Write;
+import io.paxos.model.Entry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,8 +33,11 @@ public final class UpdateAttempt implements RowSource {
     private static final NavigableMap<byte[], PendingWrite> NO_WRITES = new TreeMap<>(KeySpan.ORDER);
 
     final UpdateCall call;
-    final long version;
-    private final PendingBatch batch;
+
+    /** Null for a remote client, whose updates do not see each other. */
+    final @Nullable PendingBatch batch;
+
+    private final boolean isRemote;
     private final long bytesMax;
 
     private final TreeMap<byte[], Read> reads = new TreeMap<>(KeySpan.ORDER);
@@ -42,7 +46,7 @@ public final class UpdateAttempt implements RowSource {
     private final List<byte[]> events = new ArrayList<>();
 
     /** Null after the function has returned or was closed, because a capture keeps replaced rows in the heap. */
-    private @Nullable StateCapture capture;
+    private @Nullable StateView capture;
 
     private NavigableMap<byte[], PendingWrite> pending;
     private boolean seesOwnBatch;
@@ -65,15 +69,20 @@ public final class UpdateAttempt implements RowSource {
     private @Nullable CallEnd result;
     private @Nullable UpdateRecord record;
 
+    /** Creates an attempt outside any batch. */
+    UpdateAttempt(UpdateCall call, StateView state, long bytesMax) {
+        this(call, state, null, NO_WRITES, bytesMax);
+    }
+
     UpdateAttempt(
             UpdateCall call,
-            StateCapture capture,
-            PendingBatch batch,
+            StateView capture,
+            @Nullable PendingBatch batch,
             NavigableMap<byte[], PendingWrite> pending,
             long bytesMax) {
         this.call = call;
         this.capture = capture;
-        this.version = capture.version();
+        this.isRemote = capture.isRemote();
         this.batch = batch;
         this.pending = pending;
         this.bytesMax = bytesMax;
@@ -201,6 +210,16 @@ public final class UpdateAttempt implements RowSource {
         return writes.containsKey(key);
     }
 
+    @Override
+    public boolean isRemote() {
+        return isRemote;
+    }
+
+    @Override
+    public synchronized void expect(KeySpan span) {
+        requireOpen().expect(span);
+    }
+
     private Cursor openCursor(KeySpan span, boolean isDescending, NavigableMap<byte[], Write> ownWrites) {
         requireOpen();
         countRow();
@@ -255,7 +274,7 @@ public final class UpdateAttempt implements RowSource {
         events.add(event);
     }
 
-    private StateCapture requireOpen() {
+    private StateView requireOpen() {
         return checkPresent(capture, "this run of the function took too long, and its result will be dropped");
     }
 

@@ -400,10 +400,7 @@ public final class UpdateBatcher {
     }
 
     private void onRefusal(PendingBatch batch, Outcome.Refused refused) {
-        boolean isTransient = switch (refused.reason()) {
-            case NO_LEADER, OVERLOADED, SESSION_EXPIRED, LOST -> true;
-            case TOO_LARGE, CLOSED, FAILED, INVALID -> false;
-        };
+        boolean isTransient = CallFailures.isTransient(refused.reason());
         isPaused = true;
         for (UpdateCall call : batch.calls) {
             if (isTransient) {

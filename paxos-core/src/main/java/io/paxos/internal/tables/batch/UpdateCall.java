@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@code update}, from its arrival until its end. Only the {@link UpdateBatcher} changes it.
+ * One call of {@code update}, from its arrival until its end. Only the {@link UpdateBatcher} changes it, or in
+ * a remote client its {@link RemoteUpdate}.
  *
  * <pre>
  *   QUEUED ──▶ RUNNING ──▶ SENT ──▶ ended

@@ -9,10 +9,12 @@ import java.util.Optional;
  * One way in which a field is stored. A conversion begins a new form, and a compatible type joins the present one.
  *
  * @param types the {@linkplain TypeOutline#type types} of all builds that have written this form
- * @param constants the names of an enum, from all those builds
+ * @param constants the names of an enum, from all those builds. A number or a boolean has {@link #NULL} if a build
+ *     allows that, and an object has the field that names its kind
  * @param fields the fields of an object, from all those builds
  */
 public record FieldForm(List<String> types, List<String> constants, List<StoredField> fields) {
+    public static final String NULL = "null";
     public static final FieldForm UNKNOWN = new FieldForm(List.of(), List.of(), List.of());
 
     boolean accepts(String type) {
@@ -37,7 +39,7 @@ public record FieldForm(List<String> types, List<String> constants, List<StoredF
     }
 
     /** Returns the field that has or has had this name. */
-    Optional<StoredField> fieldNamed(String name) {
+    public Optional<StoredField> fieldNamed(String name) {
         return fields.stream().filter(field -> field.names().contains(name)).findFirst();
     }
 }

@@ -87,6 +87,15 @@ public final class IndexedRows {
         update.put(entry.key(), entry.value());
     }
 
+    /** Returns whether this is an entry from which {@link #rowKeyOf} can take a key. */
+    public static boolean isEntry(StoredRow row) {
+        if (!CatalogKeys.isEntry(row.key()) || row.value().length != Short.BYTES) {
+            return false;
+        }
+        int length = ByteBuffer.wrap(row.value()).getShort();
+        return length >= 0 && length <= row.key().length - CatalogKeys.INDEX_PREFIX_BYTES;
+    }
+
     /** Returns the key of an entry's row. */
     public static byte[] rowKeyOf(StoredRow entry, byte[] prefix) {
         int length = ByteBuffer.wrap(entry.value()).getShort();

@@ -70,7 +70,9 @@ public final class SchemaFit {
 
     private Fitted fit(String path, List<FieldStep> steps, TypeOutline code, FieldForm stored) {
         requireVisibleFields(path, code, stored);
-        requireNoRenamedConstant(path, steps, code, stored);
+        if (!code.type().endsWith(TypeOutline.OBJECT)) {
+            requireNoRenamedConstant(path, steps, code, stored);
+        }
         var level = new Level(path, steps, new HashMap<>(), new HashMap<>());
         List<StoredField> fields = new ArrayList<>(stored.fields());
         List<StoredField> unused = new ArrayList<>(stored.fields());
@@ -92,7 +94,7 @@ public final class SchemaFit {
         unused.forEach(field -> nameForLosses(level, field));
         var form = new FieldForm(
                 Catalog.union(stored.types(), List.of(code.type())),
-                Catalog.union(stored.constants(), code.constants()),
+                Catalog.union(stored.constants(), code.isBoxed() ? List.of(FieldForm.NULL) : code.constants()),
                 List.copyOf(fields));
         return new Fitted(form, new RowTranslation(code.mapDepth(), level.reads, level.writes));
     }

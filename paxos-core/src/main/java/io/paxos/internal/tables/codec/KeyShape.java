@@ -192,6 +192,11 @@ public final class KeyShape {
         return key;
     }
 
+    /** Decodes one component of a longer key. Malformed bytes can cause any {@link RuntimeException}. */
+    public Object decodePart(ByteBuffer in) {
+        return decoder.apply(in);
+    }
+
     private static byte[] encodeAll(List<KeyShape> parts, List<? extends @Nullable Object> values) {
         var bytes = new ByteArrayOutputStream();
         for (int i = 0; i < values.size(); i++) {

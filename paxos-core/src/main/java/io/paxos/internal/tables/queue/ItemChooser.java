@@ -3,7 +3,7 @@ package io.paxos.internal.tables.queue;
 
 import io.paxos.internal.tables.queue.ItemPlace.Section;
 import io.paxos.internal.tables.state.KeySpan;
-import io.paxos.internal.tables.state.StateCapture;
+import io.paxos.internal.tables.state.StateView;
 import io.paxos.internal.tables.state.StoredRow;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,7 +45,7 @@ final class ItemChooser {
     }
 
     /** @param isOwn tests for the id of an item that this node's workers already have */
-    ItemChoice choose(StateCapture state, int wanted, NodeOrder order, Predicate<String> isOwn, QueueTime now) {
+    ItemChoice choose(StateView state, int wanted, NodeOrder order, Predicate<String> isOwn, QueueTime now) {
         var due = new DueItems(state, now);
         Map<ItemPlace, SeenItem> passed = new LinkedHashMap<>();
         List<SeenItem> preferred = new ArrayList<>();
@@ -80,16 +80,17 @@ final class ItemChooser {
 
     /** Merges the due items of two sections in the order of their times. */
     private final class DueItems {
-        private final StateCapture state;
+        private final StateView state;
         private final QueueTime now;
         private final KeySpan readySpan = keys.leasesIn(Section.READY);
         private final KeySpan timedSpan = keys.leasesIn(Section.TIMED);
         private @Nullable SeenItem ready;
         private @Nullable SeenItem timed;
 
-        DueItems(StateCapture state, QueueTime now) {
+        DueItems(StateView state, QueueTime now) {
             this.state = state;
             this.now = now;
+            state.expect(timedSpan);
             this.ready = firstIn(readySpan);
             this.timed = firstIn(timedSpan);
         }

@@ -3,7 +3,7 @@ package io.paxos.internal.tables.queue;
 
 import io.paxos.internal.tables.queue.ItemPlace.Section;
 import io.paxos.internal.tables.state.KeySpan;
-import io.paxos.internal.tables.state.StateCapture;
+import io.paxos.internal.tables.state.StateView;
 import io.paxos.internal.tables.state.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
  */
 public record QueueCounts(long due, long later, long running, long failed, long delayMicros) {
     /** Returns the names of the first queues that have ever had an item. */
-    public static List<String> namesIn(StateCapture state, int countMax) {
+    public static List<String> namesIn(StateView state, int countMax) {
         List<String> names = new ArrayList<>();
         KeySpan all = QueueKeys.directory();
         for (StoredRow row = state.first(all, false);
@@ -35,7 +35,7 @@ public record QueueCounts(long due, long later, long running, long failed, long 
      * @param onHeld receives each running item, with the token of its claim
      */
     public static QueueCounts of(
-            StateCapture state, QueueKeys keys, long dayMicros, BiConsumer<ItemPlace, Long> onHeld) {
+            StateView state, QueueKeys keys, long dayMicros, BiConsumer<ItemPlace, Long> onHeld) {
         KeySpan timed = keys.leasesIn(Section.TIMED);
         byte[] firstLater = keys.leaseKeyOf(new ItemPlace(Section.TIMED, dayMicros + 1, ""));
         long due = 0;

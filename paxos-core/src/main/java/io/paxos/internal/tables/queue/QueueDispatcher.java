@@ -8,7 +8,7 @@ import io.paxos.internal.tables.queue.QueueStep.ClaimStep;
 import io.paxos.internal.tables.queue.QueueStep.ItemReport;
 import io.paxos.internal.tables.queue.QueueStep.ReportKind;
 import io.paxos.internal.tables.queue.QueueStep.ReportStep;
-import io.paxos.internal.tables.state.TableReplica;
+import io.paxos.internal.tables.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -117,19 +119,50 @@ public final class QueueDispatcher {
         claimPauseEndMicros = Math.max(claimPauseEndMicros, endMicros);
     }
 
-    /** Returns the updates to start. */
-    public List<QueueStep> poll(TableReplica replica, NodeOrder order, long nowMicros) {
-        List<QueueStep> steps = new ArrayList<>();
+    /** A search for items. It may wait for a member, so other threads may use the dispatcher while it runs. */
+    public static final class ItemSearch {
+        private final Function<StateView, ItemChooser.ItemChoice> step;
+        private ItemChooser.@Nullable ItemChoice choice;
+
+        private ItemSearch(Function<StateView, ItemChooser.ItemChoice> step) {
+            this.step = step;
+        }
+
+        public void runIn(StateView state) {
+            choice = step.apply(state);
+        }
+    }
+
+    /** Begins a poll. Returns the search that {@link #poll} needs, or null. */
+    public @Nullable ItemSearch prepare(NodeOrder order, long nowMicros) {
         if (nowMicros >= releaseMicros()) {
             handlerMicros = Long.MAX_VALUE;
             releaseBuffered();
         }
-        if (nowMicros >= claimMicros()) {
-            var state = replica.capture();
-            var choice = chooser.choose(
-                    state, wanted(), order, heldIds::contains, new QueueTime(nowMicros, dayClock.getAsLong()));
-            replica.discard(state);
-            searchMicros = choice.nextMicros();
+        if (nowMicros < claimMicros()) {
+            return null;
+        }
+        searchMicros = Long.MAX_VALUE;
+        int wanted = wanted();
+        Set<String> held = new TreeSet<>(heldIds);
+        var now = new QueueTime(nowMicros, dayClock.getAsLong());
+        return new ItemSearch(state -> chooser.choose(state, wanted, order, held::contains, now));
+    }
+
+    /**
+     * Returns the updates to start.
+     *
+     * @param search the result of {@link #prepare}. If it has not run to its end, it is repeated later
+     */
+    public List<QueueStep> poll(@Nullable ItemSearch search, long nowMicros) {
+        List<QueueStep> steps = new ArrayList<>();
+        ItemChooser.ItemChoice choice = search == null ? null : search.choice;
+        if (search != null && choice == null) {
+            onChange();
+            pauseClaimsUntil(nowMicros + PAUSE_MICROS);
+        }
+        if (choice != null && !isClosed) {
+            searchMicros = Math.min(searchMicros, choice.nextMicros());
             needsPlan |= choice.isEmpty() && queue.repeats();
             if (!choice.items().isEmpty()) {
                 isClaiming = true;

@@ -8,15 +8,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.paxos.internal.tables.batch.RowSource;
 import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.queue.ItemPlace.Section;
+import io.paxos.internal.tables.state.KeySpan;
 import io.paxos.internal.tables.state.StoredRow;
 import java.nio.ByteBuffer;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +60,9 @@ public final class QueueRows {
 
     /** Adds an item, which replaces any with the same id. */
     public void enqueue(UpdateAttempt update, StoredItem item) {
+        if (update.isRemote()) {
+            update.expect(KeySpan.of(keys.itemKeyOf(item.id())));
+        }
         if (update.peek(keys.directoryKey()) == null) {
             update.put(keys.directoryKey(), new byte[0]);
         }
@@ -90,7 +98,7 @@ public final class QueueRows {
         if (present == null || present.place().section() != Section.FAILED) {
             return false;
         }
-        if (repeats()) {
+        if (repeats() || isRun(present)) {
             List<LeasedItem> others = pending(update, 2);
             if (!others.stream().allMatch(this::isUnusedRun)) {
                 return false;
@@ -102,6 +110,12 @@ public final class QueueRows {
         return true;
     }
 
+    /** Returns whether the item with this id was set aside. */
+    public boolean hasFailed(RowSource rows, String id) {
+        StoredItem present = find(rows, id);
+        return present != null && present.place().section() == Section.FAILED;
+    }
+
     /** Returns the items that wait or run, earliest first. */
     public List<LeasedItem> pending(RowSource rows, int countMax) {
         List<LeasedItem> all = list(rows, Section.READY, countMax);
@@ -111,15 +125,18 @@ public final class QueueRows {
     }
 
     public List<LeasedItem> list(RowSource rows, Section section, int countMax) {
-        List<LeasedItem> items = new ArrayList<>();
+        Map<ItemPlace, ItemLease> found = new LinkedHashMap<>();
         RowSource.Cursor leases = rows.scan(keys.leasesIn(section), false);
-        while (items.size() < countMax) {
+        while (found.size() < countMax) {
             StoredRow row = leases.next();
             if (row == null) {
                 break;
             }
-            items.add(new LeasedItem(require(rows, keys.placeIn(row.key())), ItemLease.decode(row.value())));
+            found.put(keys.placeIn(row.key()), ItemLease.decode(row.value()));
         }
+        expect(rows, found.keySet().stream());
+        List<LeasedItem> items = new ArrayList<>();
+        found.forEach((place, lease) -> items.add(new LeasedItem(require(rows, place), lease)));
         return items;
     }
 
@@ -143,6 +160,15 @@ public final class QueueRows {
             remove(update, first.item());
         }
         enqueue(update, next);
+    }
+
+    /** An operator's tool does not know the schedule, but must not let two runs overlap either. */
+    private boolean isRun(StoredItem item) {
+        try {
+            return item.serial().equals(serialOfRun(QueueTime.microsOf(Instant.parse(item.id()))));
+        } catch (DateTimeException otherId) {
+            return false;
+        }
     }
 
     private boolean isUnusedRun(LeasedItem run) {
@@ -174,6 +200,16 @@ public final class QueueRows {
     }
 
     // ---- workers ----
+
+    /** Lets a remote client fetch the rows of many items together. */
+    void expect(RowSource rows, Stream<ItemPlace> places) {
+        if (rows.isRemote()) {
+            places.forEach(place -> {
+                rows.expect(KeySpan.of(keys.leaseKeyOf(place)));
+                rows.expect(KeySpan.of(keys.itemKeyOf(place.id())));
+            });
+        }
+    }
 
     /** Rarely records a read, so a claim does not conflict with the further changes of an item that it omits. */
     boolean seemsUnchanged(RowSource rows, ItemPlace place, ItemLease seen) {

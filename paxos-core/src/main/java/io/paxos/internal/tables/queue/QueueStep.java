@@ -24,6 +24,7 @@ public sealed interface QueueStep {
         @Override
         public ClaimResult run(UpdateAttempt update) {
             var result = new ClaimResult(new ArrayList<>(), new ArrayList<>());
+            queue.expect(update, chosen.stream().map(ItemChooser.SeenItem::place));
             long bytes = 0;
             for (int i = 0; i < chosen.size() && bytes < BYTES_MAX; i++) {
                 ItemLease seen = chosen.get(i).lease();
@@ -77,6 +78,7 @@ public sealed interface QueueStep {
         @Override
         public ReportResult run(UpdateAttempt update) {
             var result = new ReportResult(new ArrayList<>());
+            queue.expect(update, reports.stream().map(report -> report.claimed.item().place()));
             for (ItemReport report : reports) {
                 LeasedItem claimed = report.claimed;
                 switch (report.kind) {

@@ -2,10 +2,7 @@
 package io.paxos.internal.tables.runtime;
 
 import io.paxos.PaxosException;
-import io.paxos.PaxosNode;
-import io.paxos.internal.facade.RunningServers;
 import io.paxos.internal.node.callback.CallbackDispatcher;
-import io.paxos.internal.tables.state.TableReplica;
 import io.paxos.internal.tables.state.TableUsage;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +12,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,13 @@ public final class BackgroundJobs {
     }
 
     /** All that can end a lasting failure. An attempt writes a slot, so an idle service repeats none. */
-    private record JobInputs(long changeVersion, long bytes, long quotaBytes) {}
+    record JobInputs(long changeVersion, long bytes, long quotaBytes) {
+        static final JobInputs UNKNOWN = new JobInputs(-1, -1, -1);
+
+        static JobInputs of(long changeVersion, TableUsage usage) {
+            return new JobInputs(changeVersion, usage.bytes(), usage.budgets().quotaBytes());
+        }
+    }
 
     private static final class Job {
         final Semaphore retry = new Semaphore(0);
@@ -49,29 +54,31 @@ public final class BackgroundJobs {
         boolean isUrgent;
     }
 
-    private final PaxosNode node;
-    private final TableReplica replica;
+    private final String owner;
+    private final BooleanSupplier hasSwitched;
+    private final Supplier<JobInputs> inputs;
     private final long retryMillis;
 
     // Guarded by this object's monitor.
     private final Map<String, Job> jobs = new TreeMap<>();
     private boolean isStopped;
 
-    BackgroundJobs(PaxosNode node, TableReplica replica) {
-        this(node, replica, RETRY_MILLIS);
+    BackgroundJobs(String owner, BooleanSupplier hasSwitched, Supplier<JobInputs> inputs) {
+        this(owner, hasSwitched, inputs, RETRY_MILLIS);
     }
 
-    BackgroundJobs(PaxosNode node, TableReplica replica, long retryMillis) {
-        this.node = node;
-        this.replica = replica;
+    BackgroundJobs(String owner, BooleanSupplier hasSwitched, Supplier<JobInputs> inputs, long retryMillis) {
+        this.owner = owner;
+        this.hasSwitched = hasSwitched;
+        this.inputs = inputs;
         this.retryMillis = retryMillis;
     }
 
     /** Starts a job, unless one with this name runs, or a member may still run library 0.6.0. Never blocks. */
     public synchronized void start(String name, Runnable work) {
-        if (!isStopped && !jobs.containsKey(name) && RunningServers.of(node).usesNewFormats()) {
+        if (!isStopped && !jobs.containsKey(name) && hasSwitched.getAsBoolean()) {
             var job = new Job();
-            var thread = new Thread(() -> run(name, job, work), "paxos-" + node.node() + "-tables-job");
+            var thread = new Thread(() -> run(name, job, work), "paxos-" + owner + "-tables-job");
             thread.setDaemon(true);
             thread.start();
             jobs.put(name, job);
@@ -116,7 +123,7 @@ public final class BackgroundJobs {
 
     private void run(String name, Job job, Runnable work) {
         while (true) {
-            JobInputs tried = inputs();
+            JobInputs tried = inputs.get();
             try {
                 work.run();
                 break;
@@ -141,12 +148,6 @@ public final class BackgroundJobs {
         return !isStopped;
     }
 
-    private JobInputs inputs() {
-        TableUsage usage = replica.usage();
-        return new JobInputs(
-                replica.changeVersion(), usage.bytes(), usage.budgets().quotaBytes());
-    }
-
     private boolean awaitRetry(Job job, Throwable thrown, JobInputs tried) {
         boolean isTransient = thrown instanceof PaxosException known && known.isTransient();
         try {
@@ -154,7 +155,7 @@ public final class BackgroundJobs {
             while (!isDue) {
                 isDue = job.retry.tryAcquire(retryMillis, TimeUnit.MILLISECONDS)
                         || isTransient
-                        || !tried.equals(inputs());
+                        || !tried.equals(inputs.get());
             }
             return true;
         } catch (InterruptedException interrupted) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.runtime;
 
-import io.paxos.MemberStatus;
 import io.paxos.Watch;
 import io.paxos.internal.base.PlainText;
 import io.paxos.internal.base.log.Loggers;
@@ -15,7 +14,6 @@ import io.paxos.internal.tables.queue.QueuePolicy;
 import io.paxos.internal.tables.queue.QueueRows;
 import io.paxos.internal.tables.queue.QueueStep;
 import io.paxos.internal.tables.queue.QueueTime;
-import io.paxos.model.NodeId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +41,7 @@ public final class QueueRunner {
     private static final long ORDER_AGE_MICROS_MAX = 1_000_000;
     private static final long READY_CHECK_MICROS = 100_000;
 
-    private final TableRuntime runtime;
+    private final TableAccess runtime;
     private final QueueRows queue;
     private final ItemTask task;
     private final List<Thread> threads = new ArrayList<>();
@@ -66,14 +64,14 @@ public final class QueueRunner {
     private NodeOrder order = new NodeOrder(0, 1);
     private long nextOrderMicros = Long.MIN_VALUE;
 
-    QueueRunner(TableRuntime runtime, QueueRows queue, QueuePolicy policy, int workers, ItemTask task) {
+    QueueRunner(TableAccess runtime, QueueRows queue, QueuePolicy policy, int workers, ItemTask task) {
         this.runtime = runtime;
         this.queue = queue;
         this.task = task;
         var tokens = new SplittableRandom(UUID.randomUUID().getMostSignificantBits());
         this.dispatcher = new QueueDispatcher(queue, policy, workers, tokens, QueueRunner::dayMicros);
         String name =
-                "paxos-" + runtime.node().node() + "-queue-" + queue.keys().name();
+                "paxos-" + runtime.name() + "-queue-" + queue.keys().name();
         for (int i = 0; i <= workers; i++) {
             threads.add(new Thread(i == 0 ? this::runPolls : this::runWorker, i == 0 ? name : name + "-" + i));
         }
@@ -117,7 +115,7 @@ public final class QueueRunner {
 
     private void runPolls() {
         String name = queue.keys().name();
-        try (Watch _ = runtime.watches().signal(queue.keys().prefix(), name, () -> change(dispatcher::onChange))) {
+        try (Watch _ = runtime.signal(queue.keys().prefix(), name, () -> change(dispatcher::onChange))) {
             while (awaitPoll()) {
                 refreshOrder();
                 poll().forEach(step -> runtime.submit(new StepCall(step)));
@@ -128,6 +126,19 @@ public final class QueueRunner {
     }
 
     private List<QueueStep> poll() {
+        QueueDispatcher.ItemSearch search = prepare();
+        if (search != null) {
+            runtime.search(search);
+        }
+        lock.lock();
+        try {
+            return dispatcher.poll(search, steadyMicros());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private QueueDispatcher.@Nullable ItemSearch prepare() {
         boolean awaitsTables = runtime.awaitsTables();
         lock.lock();
         try {
@@ -135,7 +146,7 @@ public final class QueueRunner {
             if (awaitsTables) { // The handlers of a refused build would fail at once, and use up the attempts.
                 dispatcher.pauseClaimsUntil(nowMicros + READY_CHECK_MICROS);
             }
-            return dispatcher.poll(runtime.replica(), order, nowMicros);
+            return dispatcher.prepare(order, nowMicros);
         } finally {
             lock.unlock();
         }
@@ -166,16 +177,7 @@ public final class QueueRunner {
     private void refreshOrder() {
         if (steadyMicros() >= nextOrderMicros) {
             nextOrderMicros = steadyMicros() + ORDER_AGE_MICROS_MAX;
-            NodeId self = runtime.node().node();
-            List<MemberStatus> others = runtime.node().status().membership().members().stream()
-                    .filter(member -> member.reachable()
-                            && !member.isWitness()
-                            && !member.node().equals(self))
-                    .toList();
-            long before = others.stream()
-                    .filter(member -> member.node().number() < self.number())
-                    .count();
-            order = new NodeOrder((int) before, others.size() + 1);
+            order = runtime.workerOrder();
         }
     }
 
@@ -311,7 +313,7 @@ public final class QueueRunner {
         int running = 0;
         try {
             while (steadyMicros() - sinceMicros < CLOSE_MICROS) {
-                boolean canReport = runtime.node().status().isReady();
+                boolean canReport = runtime.isReady();
                 lock.lock();
                 try {
                     running = dispatcher.runningCount();

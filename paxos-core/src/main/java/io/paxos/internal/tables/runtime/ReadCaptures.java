@@ -3,7 +3,7 @@ package io.paxos.internal.tables.runtime;
 
 import io.paxos.Outcome;
 import io.paxos.internal.tables.batch.CallFailures;
-import io.paxos.internal.tables.batch.RowSource;
+import io.paxos.internal.tables.batch.OpenState;
 import io.paxos.internal.tables.state.KeySpan;
 import io.paxos.internal.tables.state.StateCapture;
 import io.paxos.internal.tables.state.StoredRow;
@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadCaptures {
     /** The rows of one read. */
-    public final class OpenCapture implements RowSource, AutoCloseable {
+    public final class OpenCapture implements OpenState {
+        private long slot = -1;
         private final TableUsage usage;
         private final Runnable onEvicted;
         private volatile @Nullable StateCapture capture;
@@ -28,6 +29,12 @@ public final class ReadCaptures {
             this.onEvicted = onEvicted;
             this.capture = capture;
             this.usage = capture.usage();
+        }
+
+        /** Returns null after its end. */
+        @Nullable
+        StateCapture findCapture() {
+            return capture;
         }
 
         private StateCapture capture() {
@@ -46,22 +53,18 @@ public final class ReadCaptures {
         }
 
         @Override
-        public byte @Nullable [] peek(byte[] key) {
-            return get(key);
+        public @Nullable StoredRow first(KeySpan span, boolean isDescending) {
+            return capture().first(span, isDescending);
         }
 
         @Override
-        public Cursor scan(KeySpan span, boolean isDescending) {
-            return new Cursor() {
-                private KeySpan rest = span;
+        public long slot() {
+            return slot;
+        }
 
-                @Override
-                public @Nullable StoredRow next() {
-                    StoredRow row = capture().first(rest, isDescending);
-                    rest = row == null ? rest : rest.beyond(row.key(), isDescending);
-                    return row;
-                }
-            };
+        OpenCapture atSlot(long lastSlot) {
+            slot = lastSlot;
+            return this;
         }
 
         /** Only the reading thread may call this. */

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.runtime;
 
-import io.paxos.Metric;
-import io.paxos.internal.facade.node.MachineServices;
 import io.paxos.internal.tables.queue.QueuePolicy;
 import io.paxos.internal.tables.queue.QueueRows;
 import java.util.LinkedHashSet;
@@ -10,18 +8,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The workers and the metrics of all queues on one node. Thread-safe. */
-public final class RunningQueues implements MachineServices {
-    private final TableRuntime runtime;
-    private final QueueMetrics metrics;
+/** The workers of all queues on one node or client. Thread-safe. */
+public final class RunningQueues {
+    private final TableAccess runtime;
 
     // Guarded by this object's monitor.
     private final Set<QueueRunner> runners = new LinkedHashSet<>();
     private boolean isClosing;
 
-    RunningQueues(TableRuntime runtime, QueueMetrics metrics) {
+    RunningQueues(TableAccess runtime) {
         this.runtime = runtime;
-        this.metrics = metrics;
     }
 
     /** Starts workers. On a node that closes, they take no item. */
@@ -46,19 +42,14 @@ public final class RunningQueues implements MachineServices {
         return List.copyOf(runners);
     }
 
-    @Override
+    /** Ends the workers while the log can still store their results. Waits for a bounded time. */
     public void finishWork() {
         QueueRunner.closeAll(refuseNewOnes());
     }
 
-    @Override
-    public void abandonWork() {
+    /** Ends the workers as a crash would. Never blocks. */
+    void abandonWork() {
         refuseNewOnes().forEach(QueueRunner::stop);
-    }
-
-    @Override
-    public List<Metric> metrics() {
-        return metrics.all();
     }
 
     synchronized List<String> problems() {

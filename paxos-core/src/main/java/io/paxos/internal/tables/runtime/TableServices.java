@@ -3,29 +3,48 @@ package io.paxos.internal.tables.runtime;
 
 import io.paxos.Metric;
 import io.paxos.internal.facade.node.MachineServices;
+import io.paxos.internal.tables.remote.TableSettings;
+import io.paxos.internal.tables.state.TableReplica;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Gives a node the metrics of its tables and queues, the problems of their quota, and their workers. Thread-safe. */
 final class TableServices implements MachineServices {
     private final RunningQueues queues;
     private final TableMetrics tables;
+    private final QueueMetrics queueMetrics;
     private final BudgetReporter budget;
+    private final Supplier<TableSettings> settings;
 
-    TableServices(RunningQueues queues, TableMetrics tables, BudgetReporter budget) {
+    TableServices(TableReplica replica, RunningQueues queues, BudgetReporter budget, Supplier<TableSettings> settings) {
         this.queues = queues;
-        this.tables = tables;
+        this.tables = new TableMetrics(replica, budget::refusals);
+        this.queueMetrics = new QueueMetrics(replica);
         this.budget = budget;
+        this.settings = settings;
     }
 
     @Override
     public List<Metric> metrics() {
-        return Stream.concat(tables.all().stream(), queues.metrics().stream()).toList();
+        return Stream.concat(tables.all().stream(), queueMetrics.all().stream()).toList();
     }
 
     @Override
     public List<String> quotaProblems() {
         return budget.problems();
+    }
+
+    @Override
+    public boolean hasTables() {
+        return true;
+    }
+
+    /** The batch of a member carries a budget, so a client that sent one could lower the quota. */
+    @Override
+    public @Nullable String refusalOfClient(byte[] command) {
+        return settings.get().refusalOf(command);
     }
 
     @Override

@@ -93,7 +93,7 @@ public final class CatalogKeys {
         return key[0] == CATALOGS && key.length == RowKeys.PREFIX_BYTES;
     }
 
-    static boolean isEntry(byte[] key) {
+    public static boolean isEntry(byte[] key) {
         return key[0] == ENTRIES && key.length >= RowKeys.PREFIX_BYTES;
     }
 

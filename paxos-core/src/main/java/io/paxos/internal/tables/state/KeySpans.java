@@ -4,16 +4,26 @@ package io.paxos.internal.tables.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A set of keys, as disjoint spans. Beyond {@link #SPANS_MAX}, it joins adjacent ones, and so contains further keys.
- * That is harmless, because these sets only make other updates wait.
+ * That is harmless for a set that only makes other updates wait. Any other set must be {@link #exact}.
  */
 public final class KeySpans {
     static final int SPANS_MAX = 2_048;
 
     /** The end of each span, by its first key. */
     private final TreeMap<byte[], byte[]> ends = new TreeMap<>(KeySpan.ORDER);
+
+    private int spansMax = SPANS_MAX;
+
+    /** Returns an empty set that never contains further keys. The caller must bound it. */
+    public static KeySpans exact() {
+        var spans = new KeySpans();
+        spans.spansMax = Integer.MAX_VALUE;
+        return spans;
+    }
 
     public void add(KeySpan span) {
         if (span.isEmpty()) {
@@ -29,7 +39,7 @@ public final class KeySpans {
             ends.remove(other.getKey());
         }
         ends.put(from, to);
-        if (ends.size() > SPANS_MAX) {
+        if (ends.size() > spansMax) {
             joinPairs();
         }
     }
@@ -49,6 +59,18 @@ public final class KeySpans {
     public boolean contains(byte[] key) {
         var span = ends.floorEntry(key);
         return span != null && KeySpan.ORDER.compare(key, span.getValue()) < 0;
+    }
+
+    /** Returns the part of a span that a scan passes before it leaves this set, or null if it begins outside. */
+    public @Nullable KeySpan leadingPartOf(KeySpan span, boolean isDescending) {
+        var own = isDescending ? ends.lowerEntry(span.to()) : ends.floorEntry(span.from());
+        if (own == null) {
+            return null;
+        }
+        boolean beginsInside = isDescending
+                ? KeySpan.ORDER.compare(span.to(), own.getValue()) <= 0
+                : KeySpan.ORDER.compare(span.from(), own.getValue()) < 0;
+        return beginsInside ? span.atLeast(own.getKey()).before(own.getValue()) : null;
     }
 
     boolean overlaps(KeySpans other) {

@@ -24,7 +24,7 @@ public record MemberBudgets(SortedMap<Integer, Long> bytesByNode) {
     /** Returns the budgets after this batch. If they are too many, the largest one ends, because it limits nothing. */
     MemberBudgets after(UpdateBatch batch) {
         BatchSender sender = batch.sender();
-        if (batch.departed().isEmpty() && knows(sender)) {
+        if (sender.isRemote() || (batch.departed().isEmpty() && knows(sender))) {
             return this;
         }
         TreeMap<Integer, Long> next = new TreeMap<>(bytesByNode);

@@ -55,6 +55,13 @@ public final class RowKeys {
         return KeySpan.startingWith(new byte[] {DECLARATIONS});
     }
 
+    /** Returns the prefix of the rows, from any key that has a table. */
+    public static byte[] prefixIn(byte[] key) {
+        byte[] prefix = Arrays.copyOf(key, PREFIX_BYTES);
+        prefix[0] = ROWS;
+        return prefix;
+    }
+
     /** Returns the key of the request with this encoded id. */
     public static byte[] requestOf(byte[] id) {
         return concat(new byte[] {REQUESTS}, id);

@@ -7,6 +7,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +22,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each node has at most one turn. Only the first node that is queued for a key may write it. The time of a node's
  * turn doubles after each expiry, so that a distant node wins too. A dead node blocks its rows only once.
+ *
+ * <p>Each call of a remote client counts as a node of its own. It sends nothing after its end, so that end also ends
+ * its turn. Such calls get only half of the places, and so cannot keep a member from its turn.
  */
 final class RowTurns {
     static final long MILLIS_MIN = 200;
     static final long MILLIS_MAX = 3_200;
 
+    private static final int REMOTE_CALLS_MAX = MemberBudgets.NODES_MAX / 2;
     private static final long INACTIVE = -1;
 
     private static final class Turn {
@@ -87,6 +92,11 @@ final class RowTurns {
     void afterBatch(UpdateBatch batch, List<UpdateVerdict> verdicts, long nowMillis) {
         int node = batch.sender().node();
         Turn turn = turnOf(node);
+        if (batch.sender().isRemote() && verdicts.getFirst().kind() != UpdateVerdict.Kind.LOST) {
+            hasChanged |= queue.remove(turn);
+            longerMillis.remove(node);
+            return;
+        }
         if (turn != null
                 && turn.sinceVersion != INACTIVE
                 && batch.version() >= turn.sinceVersion
@@ -96,15 +106,15 @@ final class RowTurns {
         for (int i = 0; i < verdicts.size(); i++) {
             UpdateRecord update = batch.updates().get(i);
             if (update.wantsTurn() && verdicts.get(i).kind() == UpdateVerdict.Kind.LOST) {
-                enqueue(node, update);
+                enqueue(batch.sender(), update);
             }
         }
     }
 
-    private void enqueue(int node, UpdateRecord update) {
-        Turn turn = turnOf(node);
-        if (turn == null && queue.size() < MemberBudgets.NODES_MAX) {
-            turn = new Turn(node);
+    private void enqueue(BatchSender sender, UpdateRecord update) {
+        Turn turn = turnOf(sender.node());
+        if (turn == null && queue.size() < (sender.isRemote() ? REMOTE_CALLS_MAX : MemberBudgets.NODES_MAX)) {
+            turn = new Turn(sender.node());
             queue.add(turn);
         }
         if (turn != null) {
@@ -125,6 +135,10 @@ final class RowTurns {
     private void end(Turn turn, long nextMillis) {
         queue.remove(turn);
         longerMillis.remove(turn.node);
+        SortedMap<Integer, Long> ofRemoteCalls = longerMillis.tailMap(BatchSender.REMOTE_NUMBER_MIN);
+        if (ofRemoteCalls.size() >= REMOTE_CALLS_MAX) {
+            ofRemoteCalls.clear(); // Most belong to callers that have vanished.
+        }
         if (nextMillis > MILLIS_MIN && longerMillis.size() < MemberBudgets.NODES_MAX) {
             longerMillis.put(turn.node, Math.min(nextMillis, MILLIS_MAX));
         }

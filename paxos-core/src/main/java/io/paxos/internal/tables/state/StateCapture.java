@@ -5,11 +5,19 @@ import io.paxos.internal.store.CapturableMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** An unchanging state of all tables. Thread-safe. */
-public final class StateCapture {
+public final class StateCapture implements StateView {
+    /** Receives rows until it returns false. */
+    @FunctionalInterface
+    public interface RowVisitor {
+        /** @param version that of the update which has written the row */
+        boolean visit(StoredRow row, long version);
+    }
+
     final CapturableMap.View view;
     private final long version;
     private final TableUsage usage;
@@ -31,7 +39,7 @@ public final class StateCapture {
         return usage;
     }
 
-    /** Returns a copy of the value, or null. */
+    @Override
     public byte @Nullable [] get(byte[] key) {
         byte[] stored = view.get(key);
         return stored == null ? null : RowStore.valueOf(stored);
@@ -47,12 +55,12 @@ public final class StateCapture {
                 : quota.verdictOn(writes, key -> RowStore.sizeOfStored(key, view.get(key)));
     }
 
-    /** Passes each row of the span to the visitor, in ascending order. Returns their number. */
+    @Override
     public long visit(KeySpan span, Consumer<StoredRow> visitor) {
         return visitStored(span, (key, stored) -> visitor.accept(new StoredRow(key, RowStore.valueOf(stored))));
     }
 
-    /** Returns the number of rows in the span. */
+    @Override
     public long count(KeySpan span) {
         return visitStored(span, (key, stored) -> {});
     }
@@ -67,7 +75,24 @@ public final class StateCapture {
         return count[0];
     }
 
-    /** Returns the first row that a scan of the span meets, or null. */
+    /** Passes rows in the order of a scan. Returns false if the visitor has ended it. */
+    public boolean visitWhile(KeySpan span, boolean isDescending, RowVisitor visitor) {
+        BiPredicate<byte[], byte[]> step = (key, stored) ->
+                visitor.visit(new StoredRow(key, RowStore.valueOf(stored)), RowStore.versionOf(stored));
+        if (!isDescending) {
+            return span.isEmpty() || view.visitRange(span.from(), span.to(), step::test);
+        }
+        Map.Entry<byte[], byte[]> entry = view.lower(span.to());
+        while (entry != null && span.contains(entry.getKey())) {
+            if (!step.test(entry.getKey(), entry.getValue())) {
+                return false;
+            }
+            entry = view.lower(entry.getKey());
+        }
+        return true;
+    }
+
+    @Override
     public @Nullable StoredRow first(KeySpan span, boolean isDescending) {
         Map.Entry<byte[], byte[]> entry = isDescending ? view.lower(span.to()) : view.ceiling(span.from());
         return entry != null && span.contains(entry.getKey())

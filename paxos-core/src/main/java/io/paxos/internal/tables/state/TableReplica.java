@@ -92,7 +92,7 @@ public final class TableReplica implements StateMachine {
     /** Answers with the {@link #changeVersion}. */
     @Override
     public byte[] query(byte[] query) {
-        checkArgument(query.length == RowKeys.PREFIX_BYTES, "tables answer no queries; use Tables.read on a member");
+        checkArgument(query.length == RowKeys.PREFIX_BYTES, "the tables of this node have not started");
         return ByteBuffer.allocate(Long.BYTES).putLong(changeVersion()).array();
     }
 

@@ -7,15 +7,22 @@ import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.tables.state.UpdateRecord.RangeRead;
 import io.paxos.internal.tables.state.UpdateRecord.Read;
 import io.paxos.internal.tables.state.UpdateRecord.Write;
+import io.paxos.model.NodeId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** Encodes and decodes an {@link UpdateBatch}. {@code docs/reference/tables-format.md} has the layout. */
 public final class UpdateBatchCodec {
     private static final short MAGIC = 0x7462;
-    private static final byte FORMAT = 1;
+    private static final byte MEMBER_FORMAT = 1;
+
+    /** Has the layout of the other format, but a cluster instead of a budget. */
+    private static final byte REMOTE_FORMAT = 2;
+
+    private static final int CLUSTER_OFFSET = Short.BYTES + 1 + Integer.BYTES;
     private static final int DELETION = -1;
 
     /** The size of a batch without updates and departed nodes. */
@@ -26,6 +33,13 @@ public final class UpdateBatchCodec {
     /** Returns whether a command begins like a batch. */
     public static boolean isBatch(byte[] command) {
         return command.length >= HEADER_BYTES && ByteBuffer.wrap(command).getShort() == MAGIC;
+    }
+
+    /** Returns the cluster in which a remote update has read. It is empty for any other command. */
+    public static OptionalLong clusterOf(byte[] command) {
+        return isBatch(command) && command[Short.BYTES] == REMOTE_FORMAT
+                ? OptionalLong.of(ByteBuffer.wrap(command).getLong(CLUSTER_OFFSET))
+                : OptionalLong.empty();
     }
 
     /** Returns the number of bytes that the update adds to a batch. */
@@ -49,15 +63,24 @@ public final class UpdateBatchCodec {
     }
 
     public static byte[] encode(UpdateBatch batch) {
+        return encode(batch, MEMBER_FORMAT, batch.sender().budgetBytes());
+    }
+
+    /** Encodes one update of a remote client, which has read this version in this cluster. */
+    public static byte[] encodeRemote(BatchSender sender, long cluster, long version, UpdateRecord update) {
+        return encode(new UpdateBatch(sender, version, List.of(), List.of(update)), REMOTE_FORMAT, cluster);
+    }
+
+    private static byte[] encode(UpdateBatch batch, byte format, long budgetOrCluster) {
         long size = HEADER_BYTES + (long) Integer.BYTES * batch.departed().size();
         for (UpdateRecord update : batch.updates()) {
             size += sizeOf(update);
         }
         ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(size))
                 .putShort(MAGIC)
-                .put(FORMAT)
+                .put(format)
                 .putInt(batch.sender().node())
-                .putLong(batch.sender().budgetBytes())
+                .putLong(budgetOrCluster)
                 .putLong(batch.sender().retentionMillis())
                 .putLong(batch.version())
                 .putShort((short) batch.departed().size());
@@ -108,9 +131,10 @@ public final class UpdateBatchCodec {
         AllowedRange.require("size of a batch", command.length, HEADER_BYTES, TableLimits.BATCH_BYTES_MAX);
         ByteBuffer in = ByteBuffer.wrap(command);
         checkArgument(in.getShort() == MAGIC, "tables accept only the commands that the class Tables sends");
-        AllowedRange.require("format of a batch", in.get(), FORMAT, FORMAT);
+        boolean isRemote =
+                AllowedRange.require("format of a batch", in.get(), MEMBER_FORMAT, REMOTE_FORMAT) == REMOTE_FORMAT;
         try {
-            UpdateBatch batch = readBatch(in);
+            UpdateBatch batch = readBatch(in, isRemote);
             checkArgument(!in.hasRemaining(), "the batch has bytes after its end");
             return batch;
         } catch (BufferUnderflowException truncated) {
@@ -118,14 +142,14 @@ public final class UpdateBatchCodec {
         }
     }
 
-    private static UpdateBatch readBatch(ByteBuffer in) {
-        var sender = new BatchSender(in.getInt(), in.getLong(), in.getLong());
+    private static UpdateBatch readBatch(ByteBuffer in, boolean isRemote) {
+        BatchSender sender = readSender(in, isRemote);
         long version = AllowedRange.require("version", in.getLong(), 0, Long.MAX_VALUE);
         List<Integer> departed = new ArrayList<>();
-        for (int left = readShort(in, "departed nodes", 0, MemberBudgets.NODES_MAX); left > 0; left--) {
+        for (int left = readShort(in, "departed nodes", 0, isRemote ? 0 : MemberBudgets.NODES_MAX); left > 0; left--) {
             departed.add(in.getInt());
         }
-        int count = readShort(in, "updates", 0, TableLimits.BATCH_UPDATES_MAX);
+        int count = readShort(in, "updates", isRemote ? 1 : 0, isRemote ? 1 : TableLimits.BATCH_UPDATES_MAX);
         List<UpdateRecord> updates = new ArrayList<>(count);
         long rows = 0;
         for (int index = 0; index < count; index++) {
@@ -136,6 +160,16 @@ public final class UpdateBatchCodec {
             updates.add(update);
         }
         return new UpdateBatch(sender, version, departed, updates);
+    }
+
+    private static BatchSender readSender(ByteBuffer in, boolean isRemote) {
+        int number = in.getInt();
+        long budgetOrCluster = in.getLong();
+        if (isRemote) {
+            return BatchSender.ofRemoteCall(number, in.getLong());
+        }
+        AllowedRange.require("node", number, 1, NodeId.NUMBER_MAX);
+        return new BatchSender(number, budgetOrCluster, in.getLong());
     }
 
     private static List<Read> readReads(ByteBuffer in, int index) {

@@ -41,7 +41,11 @@ class QueueDispatcherTest {
 
     private List<QueueStep> poll(QueueDispatcher dispatcher, NodeOrder order) {
         dispatcher.onChange();
-        return dispatcher.poll(rows.replica, order, nowMicros);
+        QueueDispatcher.ItemSearch search = dispatcher.prepare(order, nowMicros);
+        if (search != null) {
+            search.runIn(rows.replica.capture());
+        }
+        return dispatcher.poll(search, nowMicros);
     }
 
     /** Runs steps until none is due. */

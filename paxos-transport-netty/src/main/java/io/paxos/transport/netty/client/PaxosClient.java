@@ -312,6 +312,7 @@ public interface PaxosClient extends ReplicatedLog, ReplicatedGroups, AutoClosea
     /**
      * Refuses new commands, waits for the pending ones, and closes the session and the connections. After the timeout,
      * queued commands are refused, and sent ones are reported as unknown. Pending reads fail. Idempotent.
+     * The workers of {@link io.paxos.tables.Tables#on its tables} end first, which can take ten seconds more.
      *
      * <p>On the client's I/O thread, the method returns at once, and the client closes in the background.
      */

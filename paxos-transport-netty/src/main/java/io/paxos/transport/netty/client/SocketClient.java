@@ -12,10 +12,12 @@ import io.paxos.ReplicatedLog;
 import io.paxos.Watch;
 import io.paxos.internal.base.jvm.Futures;
 import io.paxos.internal.base.log.Loggers;
+import io.paxos.internal.facade.ClusterLink;
 import io.paxos.internal.facade.PublicOutcomes;
 import io.paxos.internal.facade.ReleaseQuery;
 import io.paxos.internal.facade.Timeouts;
 import io.paxos.internal.facade.TransactionBuilder;
+import io.paxos.internal.facade.node.MachineServices;
 import io.paxos.internal.model.CommitTimes;
 import io.paxos.internal.node.callback.CallbackDispatcher;
 import io.paxos.internal.node.callback.HeapBudget;
@@ -29,6 +31,7 @@ import io.paxos.transport.netty.internal.client.ClientLoop;
 import io.paxos.transport.netty.internal.client.ClientSettings;
 import io.paxos.transport.netty.internal.client.CommandCompletion;
 import io.paxos.transport.netty.internal.client.InFlightLimiter;
+import io.paxos.transport.netty.internal.client.NodeAffinity;
 import io.paxos.transport.netty.internal.client.PendingRead;
 import io.paxos.transport.netty.internal.client.ReadFailures;
 import io.paxos.transport.netty.internal.client.ReadyWaiter;
@@ -55,11 +58,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** The client that {@link PaxosClientBuilder} creates, or its view of one group, key or release. */
-final class SocketClient implements PaxosClient {
+final class SocketClient implements PaxosClient, ClusterLink {
     private static final Logger LOG = Loggers.of(PaxosClient.class);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -75,6 +79,9 @@ final class SocketClient implements PaxosClient {
     private final CallTarget target;
     private final ClientViews views;
     private final AtomicReference<RemoteLogReader> reader;
+
+    /** The tables of this client, once they are used. The views of a release share them. */
+    private final AtomicReference<@Nullable MachineServices> services;
 
     /** The release that each command of this view needs at least. */
     private final int releaseMin;
@@ -92,6 +99,7 @@ final class SocketClient implements PaxosClient {
         this.target = target;
         this.views = views != null ? views : new ClientViews(this::newView);
         this.reader = new AtomicReference<>(new RemoteLogReader(loop, target));
+        this.services = new AtomicReference<>();
         this.releaseMin = 0;
     }
 
@@ -102,6 +110,7 @@ final class SocketClient implements PaxosClient {
         this.target = original.target;
         this.views = original.views;
         this.reader = original.reader;
+        this.services = original.services;
         this.releaseMin = releaseMin;
     }
 
@@ -303,6 +312,17 @@ final class SocketClient implements PaxosClient {
 
     @Override
     public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
+        return query(level, query, timeout, null);
+    }
+
+    @Override
+    public MemberQueries toOneMember() {
+        var series = new NodeAffinity();
+        return (level, query, timeout) -> query(level, query, timeout, series);
+    }
+
+    private CompletableFuture<ReadResult<byte[]>> query(
+            ReadLevel level, byte[] query, Duration timeout, @Nullable NodeAffinity series) {
         Objects.requireNonNull(level, "level");
         Objects.requireNonNull(query, "query");
         long timeoutMillis = Timeouts.millisOf(timeout);
@@ -311,7 +331,7 @@ final class SocketClient implements PaxosClient {
         if (loop.isSaturated() || !limiter.reserveRead()) {
             return CompletableFuture.failedFuture(loop.tooManyReads());
         }
-        return enqueueRead(log, limiter, level, query, settings.nowMillis() + timeoutMillis);
+        return enqueueRead(log, limiter, level, query, settings.nowMillis() + timeoutMillis, series);
     }
 
     @Override
@@ -330,7 +350,7 @@ final class SocketClient implements PaxosClient {
             throw loop.tooManyReads();
         }
         try {
-            return enqueueRead(log, limiter, level, query, deadlineMillis).get();
+            return enqueueRead(log, limiter, level, query, deadlineMillis, null).get();
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof PaxosException refused) {
                 throw refused;
@@ -380,14 +400,15 @@ final class SocketClient implements PaxosClient {
     }
 
     private CompletableFuture<ReadResult<byte[]>> enqueueRead(
-            CallTarget log, InFlightLimiter limiter, ReadLevel level, byte[] query, long deadlineMillis) {
+            CallTarget log, InFlightLimiter limiter, ReadLevel level, byte[] query, long deadlineMillis, @Nullable NodeAffinity series) {
         CompletableFuture<ReadResult<byte[]>> future = new CompletableFuture<>();
         if (!loop.tryHoldQuery(query.length, future)) {
             limiter.releaseRead();
             return CompletableFuture.failedFuture(
                     ReadFailures.failed(ReadRefusal.OVERLOADED, HeapBudget.QUERIES.describeRefusal()));
         }
-        loop.submit(log, limiter, new PendingRead(level, query.clone(), deadlineMillis, future));
+        var read = new PendingRead(level, query.clone(), deadlineMillis, future);
+        loop.submit(log, limiter, series == null ? read : read.within(series));
         return future;
     }
 
@@ -408,6 +429,30 @@ final class SocketClient implements PaxosClient {
     }
 
     @Override
+    public Duration defaultTimeout() {
+        return defaultTimeout;
+    }
+
+    @Override
+    public void prepareToWait() {
+        loop.prepareToWait();
+    }
+
+    @Override
+    public MachineServices services(Supplier<MachineServices> first) {
+        return Objects.requireNonNull(services.updateAndGet(known -> known != null ? known : first.get()));
+    }
+
+    private MachineServices attachedServices() {
+        return Objects.requireNonNullElse(services.get(), MachineServices.NONE);
+    }
+
+    @Override
+    public void finishWork() {
+        attachedServices().finishWork();
+    }
+
+    @Override
     public Map<String, Long> counterValues() {
         return loop.outcomes().values();
     }
@@ -422,6 +467,10 @@ final class SocketClient implements PaxosClient {
         if (!(target instanceof CallTarget.OnlyLog)) {
             return;
         }
+        if (!loop.isOnEventLoop()) {
+            finishWork();
+        }
+        attachedServices().abandonWork();
         CompletableFuture<Void> closed = loop.close(timeout);
         if (loop.isOnEventLoop()) {
             var _ = closed.thenRun(loop::shutDown);

@@ -4,13 +4,16 @@ package io.paxos.transport.netty.spring;
 import static java.util.function.Function.identity;
 
 import io.paxos.internal.facade.Timeouts;
+import io.paxos.tables.Tables;
 import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.client.PaxosClientBuilder;
 import java.time.Duration;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
@@ -64,5 +67,17 @@ final class ClientAutoConfiguration {
         }
         customizers.orderedStream().forEach(each -> each.client(client));
         return client.connect();
+    }
+
+    @Bean
+    RemoteWorkersEnd paxosRemoteWorkersEnd(ApplicationContext context, @Qualifier("paxosClient") PaxosClient client) {
+        return new RemoteWorkersEnd(context, client);
+    }
+
+    /** An application with a state machine gets its tables from {@link ServerBeans}. */
+    @Bean
+    @ConditionalOnMissingBean
+    Tables paxosRemoteTables(@Qualifier("paxosClient") PaxosClient client) {
+        return Tables.on(client);
     }
 }

@@ -31,8 +31,7 @@ final class MissingLogAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefinit
 
     private static @Nullable String remedyFor(Class<?> type) {
         if (type == Tables.class) {
-            return "Only a member has tables, so paxos.remote.addresses gives none. To be a member, declare a"
-                    + " TableMachine bean, and set paxos.auto-start=true";
+            return "Declare a TableMachine bean and set paxos.auto-start=true, or set paxos.remote.addresses";
         }
         if (type == PaxosClient.class) {
             return "Set paxos.remote.addresses";

@@ -16,6 +16,7 @@ import io.paxos.tables.Tables;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
 import io.paxos.transport.netty.admin.AdminServer;
+import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.transport.netty.internal.member.NettyExtensions;
 import java.time.Duration;
 import java.util.List;
@@ -158,9 +159,10 @@ final class ServerBeans {
     @ConditionalOnBean(StateMachine.class)
     @Nullable
     Tables paxosTables(
-            ObjectProvider<StateMachine> machines, ObjectProvider<PaxosServer> server, ListableBeanFactory all) {
+            ObjectProvider<StateMachine> machines, ObjectProvider<PaxosServer> server, ObjectProvider<PaxosClient> clients, ListableBeanFactory all) {
         if (!(machines.getIfUnique() instanceof TableMachine machine)) {
-            return null;
+            PaxosClient client = ClientAutoConfiguration.isConfigured(properties) ? clients.getIfUnique() : null;
+            return client == null ? null : Tables.on(client);
         }
         server.ifAvailable(_ -> {}); // Spring then closes the users of the tables before the node.
         return machine.tablesAfter(() -> {

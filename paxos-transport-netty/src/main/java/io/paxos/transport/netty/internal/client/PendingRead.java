@@ -42,6 +42,9 @@ public final class PendingRead implements Call, Runnable {
     /** Null unless the read waits for the outcome of this transaction. */
     private @Nullable Position transaction;
 
+    /** Null unless the read belongs to a series that needs one node. */
+    private @Nullable NodeAffinity affinity;
+
     /** The level of the next attempt. It is stronger than the requested one if that could return an old state. */
     private ReadLevel level;
 
@@ -78,6 +81,24 @@ public final class PendingRead implements Call, Runnable {
         return read;
     }
 
+    /** Makes this read a part of a series. Call it before the read is submitted. */
+    public PendingRead within(NodeAffinity series) {
+        affinity = series;
+        return this;
+    }
+
+    /** Returns the node of the read's series, unless this read has failed there. */
+    int preferredNode() {
+        return affinity == null || affinity.node == lastFailedNode ? NodeSelector.NONE : affinity.node;
+    }
+
+    /** Keeps the further reads of a series at the node that has answered this one. */
+    void onAnswerFrom(int answeringNode) {
+        if (affinity != null) {
+            affinity.node = answeringNode;
+        }
+    }
+
     @Nullable
     Position transaction() {
         return transaction;
@@ -112,6 +133,10 @@ public final class PendingRead implements Call, Runnable {
             slotMin = seen.slot();
             // An explicit slot may lie in the future, so only a node that has reached it may answer first.
             level = unplacedWrite == 0 || requestedLevel.slot() > slotMin ? requestedLevel : ReadLevel.LINEARIZABLE;
+            // Each attempt to begin a series costs its node memory, so the first one should not be too old.
+            if (affinity != null && affinity.node == NodeSelector.NONE && level.equals(ReadLevel.LOCAL)) {
+                level = ReadLevel.atLeast(slotMin);
+            }
         }
     }
 
@@ -130,9 +155,12 @@ public final class PendingRead implements Call, Runnable {
                 || level.equals(ReadLevel.LINEARIZABLE);
     }
 
-    /** Like {@link #accepts}, for the answer to an earlier attempt, which may have had the requested level. */
+    /**
+     * Like {@link #accepts}, for the answer to an earlier attempt, which may have had the requested level.
+     * A series refuses it, because its node is no longer known.
+     */
     boolean acceptsLate(ReadAnswer answer) {
-        return !isTooOld(answer) && (unplacedWrite == 0 || requestedLevel.slot() <= slotMin);
+        return affinity == null && !isTooOld(answer) && (unplacedWrite == 0 || requestedLevel.slot() <= slotMin);
     }
 
     /** Prepares the next attempt after an answer that was too old. A level that needs no leader stays without one. */

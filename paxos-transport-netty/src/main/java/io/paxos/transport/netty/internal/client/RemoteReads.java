@@ -148,6 +148,7 @@ final class RemoteReads {
             waiting.add(read);
             return;
         }
+        read.onAnswerFrom(read.node());
         budget.onAnswer();
         port.complete(read, answer);
     }
@@ -204,6 +205,10 @@ final class RemoteReads {
     }
 
     private int choose(PendingRead read) {
+        int preferred = read.preferredNode();
+        if (preferred != NONE && nodes.get(preferred).readsMax > 0) {
+            return availableOrNone(preferred, read);
+        }
         if ((needsLeaderConfirmation(read.level()) || read.isStrengthened())
                 && leaderIndex != NONE
                 && nodes.get(leaderIndex).readsInFlight < AT_LEADER_MAX

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.internal.tables.runtime;
+
+import io.paxos.ReadLevel;
+import io.paxos.Watch;
+import io.paxos.internal.base.log.Loggers;
+import io.paxos.internal.facade.ClusterLink;
+import io.paxos.internal.tables.batch.RowSource;
+import io.paxos.internal.tables.remote.RemoteRows;
+import io.paxos.internal.tables.remote.TableQuery;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+
+/**
+ * A watch of one table through a remote client. The member pushes the table's version, and the listener then reads the
+ * rows. If that read fails, the listener runs again, because the table may not change a second time. Thread-safe.
+ */
+final class RemoteTableWatch implements Watch {
+    private static final Logger LOG = Loggers.of(RemoteTableWatch.class);
+
+    private final RemoteReader reader;
+    private final Duration timeout;
+    private final String table;
+    private final Consumer<RowSource> listener;
+    private final Watch versions;
+    private volatile boolean isEnded;
+
+    // Guarded by this object's monitor.
+    private boolean isDue;
+    private boolean isDelivering;
+
+    /** Only the delivering thread uses this. */
+    private boolean hasThrown;
+
+    RemoteTableWatch(ClusterLink link, RemoteReader reader, byte[] prefix, String table, Consumer<RowSource> listener) {
+        this.reader = reader;
+        this.timeout = link.defaultTimeout();
+        this.table = table;
+        this.listener = listener;
+        this.versions = link.watch(new TableQuery.ReadVersion(prefix).encode(), _ -> schedule());
+        var _ = versions.ended().whenComplete((_, _) -> isEnded = true);
+    }
+
+    private synchronized void schedule() {
+        isDue = true;
+        if (!isDelivering) {
+            isDelivering = true;
+            Thread.ofVirtual().name("paxos-client-tables-watch").start(this::deliver);
+        }
+    }
+
+    private synchronized boolean takeChange() {
+        isDelivering = isDue && !isEnded;
+        isDue = false;
+        return isDelivering;
+    }
+
+    private void deliver() {
+        while (takeChange()) {
+            while (!isEnded && !tryShow()) {
+                PagedRuns.pause();
+            }
+        }
+    }
+
+    /** Returns false if a read has failed. The client's reads include each answer of its watches. */
+    private boolean tryShow() {
+        try (RemoteRows state = reader.open(ReadLevel.LOCAL, () -> timeout)) {
+            try {
+                listener.accept(state);
+                hasThrown = false;
+            } catch (Throwable thrown) {
+                if (state.failure() == null && !hasThrown) {
+                    hasThrown = true;
+                    LOG.warn("the watch of the table {} has thrown; it runs again at the next change", table, thrown);
+                }
+            }
+            return state.failure() == null;
+        }
+    }
+
+    @Override
+    public boolean isConnected() {
+        return versions.isConnected();
+    }
+
+    @Override
+    public CompletableFuture<Void> ended() {
+        return versions.ended();
+    }
+
+    @Override
+    public void close() {
+        isEnded = true;
+        versions.close();
+    }
+}
