@@ -48,7 +48,7 @@ public record AdminClient(ServerAddress server, ServerLogin login, int timeoutMi
     }
 
     /** Reads the value of {@code --server}, which must be one admin port. */
-    static AdminClient of(String server, ServerLogin login, int timeoutMillis) {
+    public static AdminClient of(String server, ServerLogin login, int timeoutMillis) {
         List<ServerAddress> addresses =
                 server.isEmpty() ? List.of() : readFlags(() -> ServerAddress.parseList("--server", server));
         checkFlag(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.consumer;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+
 import io.paxos.LogTrimmedException;
 import io.paxos.OtherLogException;
 import io.paxos.examples.cli.BadFlagException;
@@ -32,7 +34,7 @@ final class LogServers {
         int run(LogFamily logs) throws IOException, InterruptedException, OperatorException;
     }
 
-    @Option(names = "--servers", required = true, paramLabel = "HOST:PORT", descriptionKey = "log-servers.servers")
+    @Option(names = "--servers", paramLabel = "HOST:PORT", descriptionKey = "log-servers.servers")
     private List<String> servers = new ArrayList<>();
 
     @Option(names = "--group", paramLabel = "N", descriptionKey = "log-servers.group")
@@ -44,12 +46,17 @@ final class LogServers {
     @Mixin
     LoginOptions login = new LoginOptions();
 
+    boolean isSet() {
+        return !servers.isEmpty();
+    }
+
     boolean hasGroup() {
         return group != null;
     }
 
     /** Runs the task with a new client, and returns its exit code. */
     int run(ReaderTask task) throws IOException, InterruptedException, OperatorException {
+        checkFlag(isSet(), "Missing required option: '--servers=HOST:PORT'");
         OptionRange.requireIfSet("--group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
         try (PaxosClient client = connect()) {
             return runUnwrapped(task, new LogFamily(client, group, !isOnlyGroup));

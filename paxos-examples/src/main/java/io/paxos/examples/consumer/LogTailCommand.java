@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.consumer;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
+import static io.paxos.examples.cli.BadFlagException.readFlags;
+
 import io.paxos.LogPage;
 import io.paxos.LogReader;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.kv.LogFamily;
 import io.paxos.examples.kv.ParallelTasks;
+import io.paxos.examples.table.TableTail;
 import io.paxos.internal.base.log.Loggers;
+import io.paxos.internal.tables.state.UpdateBatchCodec;
 import io.paxos.model.Entry;
 import io.paxos.model.Position;
 import java.io.PrintWriter;
@@ -29,7 +34,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Prints one line for each entry of the log: its position, its commit time if it has one, and its command.",
-            "Commands appear as the store applies them: INCR is ADD, and a TICK expires keys."
+            "Commands appear as the store applies them: INCR is ADD, and a TICK expires keys.",
+            "For tables, --server or --data prints each change of a row instead: time, slot, table, key and value."
         },
         footer = {"", "Exit code: 0 done; 1 failed; 2 invalid flags; 3 the output is closed or full."})
 final class LogTailCommand extends Subcommand implements Callable<Integer> {
@@ -51,12 +57,22 @@ final class LogTailCommand extends Subcommand implements Callable<Integer> {
     @Mixin
     private LogServers servers = new LogServers();
 
+    @Mixin
+    private TableTail tables = new TableTail();
+
+    private boolean hasMetTables;
     private final Set<Integer> reported = new HashSet<>();
 
     @Override
     public Integer call() throws Exception {
         OptionRange.require("--count", count, 1, Long.MAX_VALUE);
-        return servers.run(this::print);
+        if (!tables.isSet()) {
+            return servers.run(this::print);
+        }
+        checkFlag(
+                !servers.isSet() && !spec.commandLine().getParseResult().hasMatchedOption("--from"),
+                "for tables, use --server with an admin port, or --data and --since; not --servers or --from");
+        return tables.run(readFlags(servers.login::read), count, err());
     }
 
     private int print(LogFamily logs) throws InterruptedException {
@@ -99,6 +115,7 @@ final class LogTailCommand extends Subcommand implements Callable<Integer> {
                 if (remaining > 0 && entry.position().compareTo(end) < 0) {
                     out.print(EntryText.of(entry) + System.lineSeparator()); // println would flush each line
                     remaining--;
+                    explainTables(entry);
                 }
             }
             // Both calls flush. System.out hides its failures from the writer that wraps it.
@@ -108,6 +125,14 @@ final class LogTailCommand extends Subcommand implements Callable<Integer> {
             from = page.next();
         } while (remaining > 0 && from.compareTo(end) < 0);
         return CommandLine.ExitCode.OK;
+    }
+
+    /** An entry does not tell which of its updates have committed. */
+    private void explainTables(Entry entry) {
+        if (!hasMetTables && UpdateBatchCodec.isBatch(entry.command())) {
+            hasMetTables = true;
+            err().println("this log has tables; to see their rows, use --server with an admin port, or --data");
+        }
     }
 
     private LogPage read(LogReader reader, Position from) throws InterruptedException {

@@ -19,6 +19,7 @@ import io.paxos.examples.lockcli.LockCli;
 import io.paxos.examples.login.SecretCommand;
 import io.paxos.examples.login.UserCommand;
 import io.paxos.examples.simulate.SimulateCommand;
+import io.paxos.examples.table.TableCommand;
 import io.paxos.internal.base.log.Loggers;
 import java.util.Collections;
 import java.util.List;
@@ -62,6 +63,7 @@ public final class Main {
             UserCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
+            TableCommand.class,
             LogCommand.class,
             SimulateCommand.class,
             JournalCommand.class,

@@ -24,7 +24,8 @@ enum AdminPath {
     RELEASE("/release", Methods.POST),
     SNAPSHOT("/snapshot", Methods.POST),
     FAILED_COMMAND("/failed-command", Methods.POST),
-    SKIP("/skip", Methods.POST);
+    SKIP("/skip", Methods.POST),
+    TABLES("/tables", Methods.POST);
 
     private enum Methods {
         GET,

@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,21 +36,29 @@ final class AdminRequestDecoder extends MessageToMessageDecoder<HttpObject> {
 
     private static final int BODY_BYTES_MAX = 16 << 10;
 
+    /** Holds the largest update of tables in Base64. */
+    private static final int LARGE_BODY_BYTES_MAX = 2 << 20;
+
     /** A request through a proxy also names the server. */
     private static final Pattern ABSOLUTE_TARGET = Pattern.compile("(?i)^https?://([^/]++)");
 
     private final Predicate<String> hosts;
+    private final BiPredicate<String, String> acceptsLargeBody;
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
     private @Nullable HttpRequest head;
     private boolean isDone;
 
-    private AdminRequestDecoder(Predicate<String> hosts) {
+    private AdminRequestDecoder(Predicate<String> hosts, BiPredicate<String, String> acceptsLargeBody) {
         this.hosts = hosts;
+        this.acceptsLargeBody = acceptsLargeBody;
     }
 
-    /** @param hosts accepts the hosts that a request may name, each with an optional port */
-    static AdminRequestDecoder addTo(ChannelPipeline pipeline, Predicate<String> hosts) {
-        var decoder = new AdminRequestDecoder(hosts);
+    /**
+     * @param hosts accepts the hosts that a request may name, each with an optional port
+     * @param acceptsLargeBody gets the path and the authorization
+     */
+    static AdminRequestDecoder addTo(ChannelPipeline pipeline, Predicate<String> hosts, BiPredicate<String, String> acceptsLargeBody) {
+        var decoder = new AdminRequestDecoder(hosts, acceptsLargeBody);
         pipeline.addLast(new HttpRequestDecoder(HEAD_BYTES_MAX, HEAD_BYTES_MAX, BODY_BYTES_MAX), decoder);
         return decoder;
     }
@@ -91,7 +100,8 @@ final class AdminRequestDecoder extends MessageToMessageDecoder<HttpObject> {
         if (part instanceof HttpContent content) {
             body.writeBytes(ByteBufUtil.getBytes(content.content()));
         }
-        if (Math.max(body.size(), HttpUtil.getContentLength(request, 0L)) > BODY_BYTES_MAX) {
+        long bytes = Math.max(body.size(), HttpUtil.getContentLength(request, 0L));
+        if (bytes > LARGE_BODY_BYTES_MAX || (bytes > BODY_BYTES_MAX && !acceptsLargeBody.test(pathOf(request), authorizationOf(request)))) {
             return HttpReply.text("413 Content Too Large", "the body exceeds 16 KiB");
         }
         return part instanceof LastHttpContent ? toAdminRequest(request) : null;
@@ -112,12 +122,16 @@ final class AdminRequestDecoder extends MessageToMessageDecoder<HttpObject> {
     }
 
     /** A repeated header holds no valid secret. */
-    private AdminRequest toAdminRequest(HttpRequest request) {
+    private static String authorizationOf(HttpRequest request) {
         List<String> secrets = request.headers().getAll(HttpHeaderNames.AUTHORIZATION);
+        return secrets.size() == 1 ? secrets.get(0) : "";
+    }
+
+    private AdminRequest toAdminRequest(HttpRequest request) {
         return new AdminRequest(
                 request.method().name(),
                 pathOf(request),
-                secrets.size() == 1 ? secrets.get(0) : "",
+                authorizationOf(request),
                 request.headers().contains(HttpHeaderNames.ORIGIN),
                 body.toString(UTF_8));
     }

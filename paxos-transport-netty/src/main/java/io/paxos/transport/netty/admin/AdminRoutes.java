@@ -85,6 +85,13 @@ final class AdminRoutes implements HttpConnection.Routes {
         return path == null ? NOT_FOUND.now() : read(path, request, current);
     }
 
+    /** Only an operator may make this server hold a large body. */
+    @Override
+    public boolean acceptsLargeBody(String path, String authorization) {
+        AdminSecret secret = settings.secret();
+        return AdminPath.of(path).orElse(null) == AdminPath.TABLES && secret != null && secret.isIn(authorization);
+    }
+
     private CompletableFuture<HttpReply> read(AdminPath path, AdminRequest request, @Nullable AdminSubject current) {
         return switch (path) {
             case LIVE ->
@@ -101,7 +108,7 @@ final class AdminRoutes implements HttpConnection.Routes {
                 path == AdminPath.PAGE || current instanceof AttachedHost
                         ? render("text/html", () -> page(request.path(), current))
                         : NOT_FOUND.now();
-            case LEADER, RELEASE, SNAPSHOT, FAILED_COMMAND, SKIP -> NOT_FOUND.now();
+            case LEADER, RELEASE, SNAPSHOT, FAILED_COMMAND, SKIP, TABLES -> NOT_FOUND.now();
         };
     }
 

@@ -47,10 +47,13 @@ record ChangeRoutes(@Nullable AdminSecret secret) {
         if (subject == null) {
             return replyOf(MemberReply.NOT_A_MEMBER).now();
         }
-        List<String> words = SPACES.splitAsStream(request.body().strip())
-                .filter(word -> !word.isEmpty())
-                .toList();
         try {
+            if (path == AdminPath.TABLES) {
+                return TableRoutes.answer(subject, request.body(), client);
+            }
+            List<String> words = SPACES.splitAsStream(request.body().strip())
+                    .filter(word -> !word.isEmpty())
+                    .toList();
             if (path == AdminPath.FAILED_COMMAND || path == AdminPath.SKIP) {
                 return FailedCommandRoutes.answer(subject, path, String.join(" ", words), client);
             }

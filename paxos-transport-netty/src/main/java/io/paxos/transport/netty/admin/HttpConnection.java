@@ -25,6 +25,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<Object> {
     interface Routes {
         /** Returns the reply. The client's address is for the log. */
         CompletableFuture<HttpReply> answer(AdminRequest request, String client);
+
+        /** Returns whether a request with this header may exceed the usual limit. */
+        default boolean acceptsLargeBody(String path, String authorization) {
+            return false;
+        }
     }
 
     private final SocketChannel channel;

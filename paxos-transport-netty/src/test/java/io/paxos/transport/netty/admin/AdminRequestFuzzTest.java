@@ -45,7 +45,7 @@ class AdminRequestFuzzTest {
 
     private static Object parse(byte[] bytes, int pieceBytes) {
         var channel = new EmbeddedChannel();
-        AdminRequestDecoder.addTo(channel.pipeline(), new LocalNames("a")::contains);
+        AdminRequestDecoder.addTo(channel.pipeline(), new LocalNames("a")::contains, (_, _) -> false);
         for (int from = 0; from < bytes.length; from += pieceBytes) {
             channel.writeInbound(Unpooled.wrappedBuffer(bytes, from, pieceBytes));
         }
