@@ -2,7 +2,6 @@
 package io.paxos.tables;
 
 import io.paxos.CommandToken;
-import io.paxos.CommandTooLargeException;
 import io.paxos.Outcome;
 import io.paxos.internal.node.apply.ReadTask;
 import io.paxos.internal.node.client.CommandOutcome;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The tables of one simulated process. It gives the production batcher virtual time instead of a thread. Any step can
  * be delayed, a function can be slow, and an outcome can be unknown or lose its result.
  */
-final class SimulatedTables {
+final class SimulatedTables implements SimulatedCaller {
     private static final long TICK_MICROS = 20_000;
 
     private final TableRun run;
@@ -49,10 +48,8 @@ final class SimulatedTables {
         this.process = node.process();
         this.sender = sender;
         this.random = random;
-        var limits = run.cluster.driverOptions().limits();
-        int commandBytesMax = (int) Math.min(limits.batchBytesMax() - 128, run.cluster.config().submittedBytesMax / 2);
         int smallBytes = run.hasIndexes() ? 2_000 : 600; // A catalog must fit into one command.
-        this.batcher = new UpdateBatcher(Math.min(commandBytesMax, random.nextBoolean() ? smallBytes : 100_000));
+        this.batcher = new UpdateBatcher(Math.min(run.commandBytesMax(), random.nextBoolean() ? smallBytes : 100_000));
         tick();
     }
 
@@ -105,12 +102,14 @@ final class SimulatedTables {
         }
     }
 
-    void update(TableHistory.Call call, long timeoutMillis) {
+    @Override
+    public void update(TableHistory.Call call, long timeoutMillis) {
         var update = new Update(call, nowMillis() + timeoutMillis);
         after(1, () -> batcher.add(update));
     }
 
-    void read(TableHistory.Call call, long timeoutMillis) {
+    @Override
+    public void read(TableHistory.Call call, long timeoutMillis) {
         var caller = new SimulatedReads.Caller(
                 RowKeys.prefixOf("a"),
                 (result, slot) -> after(1, () -> {
@@ -179,7 +178,7 @@ final class SimulatedTables {
         });
     }
 
-    private static Outcome translate(CommandOutcome outcome) {
+    static Outcome translate(CommandOutcome outcome) {
         if (outcome instanceof CommandOutcome.Applied applied) {
             return new Outcome.Done(applied.result(), applied.position());
         }
@@ -245,16 +244,7 @@ final class SimulatedTables {
 
         @Override
         void report() {
-            switch (end()) {
-                case CallEnd.Returned returned -> run.onEnd(call, TableHistory.End.ANSWERED, (String) returned.value());
-                case CallEnd.Threw threw
-                when threw.thrown() instanceof TableScript.Refusal refusal ->
-                    run.onEnd(call, TableHistory.End.ANSWERED, refusal.getMessage());
-                case CallEnd.Threw threw
-                when !(threw.thrown() instanceof CommandTooLargeException) ->
-                    throw new AssertionError("a function has met an exception of the library", threw.thrown());
-                default -> run.onFailure(call, end());
-            }
+            run.onEnd(call, end());
         }
     }
 }

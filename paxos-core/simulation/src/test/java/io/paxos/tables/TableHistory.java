@@ -9,9 +9,12 @@ import io.paxos.model.Position;
 import io.paxos.typed.Codec;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +66,7 @@ final class TableHistory {
     private final TreeMap<Position, List<Long>> eventsByPosition = new TreeMap<>();
     private final Map<Position, Long> agreedMillisByPosition = new TreeMap<>();
     private final List<TableModel> states = new ArrayList<>(List.of(new TableModel()));
+    private final Map<TableScript, Set<String>> viewsByScript = new LinkedHashMap<>();
     private long agreedMillisMax;
 
     TableHistory(long retentionMillis) {
@@ -82,6 +86,11 @@ final class TableHistory {
     long onRun(Call call) {
         call.runMillis.add(agreedMillisMax);
         return (long) call.id << Integer.SIZE | (call.runMillis.size() - 1);
+    }
+
+    /** Records what one run of a remote function has read. It must come from one state, even if the run is dropped. */
+    void onView(TableScript script, String answer) {
+        viewsByScript.computeIfAbsent(script, _ -> new TreeSet<>()).add(answer);
     }
 
     /** Returns false if another replica has emitted other events for this entry. */
@@ -112,6 +121,12 @@ final class TableHistory {
             }
         });
         checkOrder();
+        viewsByScript.forEach((script, views) -> {
+            for (int i = 0; i < states.size() && !views.isEmpty(); i++) {
+                views.remove(answerIn(states.get(i).copy(), script));
+            }
+            assertEquals(Set.of(), views, () -> script + " has seen two states");
+        });
         return states.get(states.size() - 1);
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.CommandTooLargeException;
 import io.paxos.Snapshot;
 import io.paxos.StateMachine;
 import io.paxos.internal.node.client.CommandOutcome;
@@ -27,7 +28,9 @@ import io.paxos.internal.simulation.world.RunOverrides;
 import io.paxos.internal.simulation.world.SimulatedCluster;
 import io.paxos.internal.simulation.world.VirtualTimeScheduler;
 import io.paxos.internal.tables.batch.CallEnd;
+import io.paxos.internal.tables.remote.TableSettings;
 import io.paxos.internal.tables.runtime.ReadCaptures;
+import io.paxos.internal.tables.runtime.TableQueries;
 import io.paxos.internal.tables.state.BatchSender;
 import io.paxos.internal.tables.state.TableReplica;
 import io.paxos.model.Entry;
@@ -56,6 +59,11 @@ final class TableRun {
     /** Passes the events of each command to the history. */
     final class ObservedReplica implements StateMachine {
         final TableReplica replica = new TableReplica(Long.MAX_VALUE);
+        private final TableQueries queries = new TableQueries(
+                replica,
+                new ReadCaptures(replica, 2_000),
+                () -> new TableSettings(0, true, commandBytesMax(), retentionMillis),
+                0);
 
         @Override
         public byte[] apply(Entry entry) {
@@ -86,7 +94,9 @@ final class TableRun {
 
         @Override
         public byte[] query(byte[] query) {
-            return replica.query(query);
+            long nowMillis = cluster.nowMicros() / 10; // This clock runs fast, so that some captures expire.
+            queries.expire(nowMillis);
+            return queries.answer(query, nowMillis);
         }
     }
 
@@ -107,6 +117,10 @@ final class TableRun {
     private final @Nullable QueueRun queue;
 
     private @Nullable IndexRun indexes;
+
+    /** Null unless half of the calls come from remote clients. */
+    private @Nullable SplittableRandom remoteRandom;
+
     private final List<CommandWait> waits = new ArrayList<>();
     private boolean hasFaults = true;
     private long lastOperation;
@@ -149,6 +163,15 @@ final class TableRun {
     TableRun withIndexes() {
         indexes = new IndexRun(this, cluster.scheduler().independentRandom("indexes"));
         return this;
+    }
+
+    TableRun withRemoteCallers() {
+        remoteRandom = cluster.scheduler().independentRandom("remote callers");
+        return this;
+    }
+
+    int commandBytesMax() {
+        return (int) Math.min(cluster.driverOptions().limits().batchBytesMax() - 128, cluster.config().submittedBytesMax / 2);
     }
 
     boolean hasIndexes() {
@@ -224,10 +247,13 @@ final class TableRun {
         }
     }
 
-    private void callAt(SimulatedTables tables) {
+    private void callAt(SimulatedTables member) {
         TableScript script = TableScript.draw(random, keys);
         long timeoutMillis = random.nextLong(20, 4_000);
         int kind = random.nextInt(10);
+        SimulatedCaller tables = remoteRandom != null && remoteRandom.nextBoolean()
+                ? new SimulatedClient(this, remoteRandom.split())
+                : member;
         if (kind == 0) {
             tables.read(invoke(new TableScript(script.seed(), keys, false, false), null), timeoutMillis);
         } else if (kind <= 2 && !requests.isEmpty()) {
@@ -264,6 +290,10 @@ final class TableRun {
                 tablesOf(node).update(invoke(new TableScript(random.nextLong(), 2, true, false), null), 60_000);
             }
         }
+        for (int i = 0; remoteRandom != null && i < 5; i++) {
+            new SimulatedClient(this, remoteRandom.split())
+                    .update(invoke(new TableScript(random.nextLong(), 2, true, false), null), 60_000);
+        }
         List<TableHistory.Call> calls =
                 history.calls().subList(earlier, history.calls().size());
         assertTrue(
@@ -296,7 +326,19 @@ final class TableRun {
         ends.merge(end.name(), 1, Integer::sum);
     }
 
-    void onFailure(TableHistory.Call call, CallEnd failure) {
+    void onEnd(TableHistory.Call call, CallEnd end) {
+        switch (end) {
+            case CallEnd.Returned returned -> onEnd(call, TableHistory.End.ANSWERED, (String) returned.value());
+            case CallEnd.Threw(TableScript.Refusal refusal) ->
+                onEnd(call, TableHistory.End.ANSWERED, refusal.getMessage());
+            case CallEnd.Threw(Throwable thrown)
+            when !(thrown instanceof CommandTooLargeException) ->
+                throw new AssertionError("a function has met an exception of the library", thrown);
+            default -> onFailure(call, end);
+        }
+    }
+
+    private void onFailure(TableHistory.Call call, CallEnd failure) {
         onEnd(call, failure instanceof CallEnd.Unknown ? TableHistory.End.OPEN : TableHistory.End.NO_EFFECT, null);
         ends.merge(failure.getClass().getSimpleName(), 1, Integer::sum);
     }

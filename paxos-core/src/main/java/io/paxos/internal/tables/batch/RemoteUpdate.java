@@ -3,6 +3,7 @@ package io.paxos.internal.tables.batch;
 
 import static io.paxos.internal.base.Checks.checkPresent;
 
+import io.paxos.NodeClosedException;
 import io.paxos.Outcome;
 import io.paxos.PaxosException;
 import io.paxos.internal.tables.state.BatchSender;
@@ -124,7 +125,7 @@ public final class RemoteUpdate {
 
     /** Takes the failure of a read. No run may be in flight. */
     public void onReadFailure(RuntimeException failure) {
-        if (failure instanceof PaxosException known && known.isTransient()) {
+        if (failure instanceof PaxosException known && known.isTransient() && !(known instanceof NodeClosedException)) {
             call.refusal = new Outcome.Refused(Outcome.Reason.NO_LEADER, String.valueOf(failure.getMessage()));
         } else {
             call.end = new CallEnd.Threw(failure);

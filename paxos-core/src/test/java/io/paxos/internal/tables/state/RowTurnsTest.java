@@ -5,10 +5,15 @@ import static io.paxos.internal.tables.state.SampleBatches.batch;
 import static io.paxos.internal.tables.state.SampleBatches.change;
 import static io.paxos.internal.tables.state.SampleBatches.put;
 import static io.paxos.internal.tables.state.SampleBatches.row;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.paxos.model.Entry;
+import io.paxos.model.Position;
+import io.paxos.model.SessionId;
 import io.paxos.typed.Codec;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +54,44 @@ class RowTurnsTest {
 
         assertTrue(retryCommits(2, 20));
         assertTrue(freshChangeCommits(1, 1, 30));
+    }
+
+    private boolean remoteCommits(int call, long version, UpdateRecord update, long timeMillis) {
+        var sender = BatchSender.ofRemoteCall(BatchSender.REMOTE_NUMBER_MIN + call, 1_000);
+        byte[] command = UpdateBatchCodec.encodeRemote(sender, 7, version, update);
+        byte[] result = replica.apply(new Entry(new Position(1, 0), timeMillis, SessionId.NONE, command));
+        return UpdateVerdict.decode(result).getFirst().isCommitted();
+    }
+
+    @Test
+    void aRemoteCallGetsATurnThatEndsWithItAndReportsNoBudget() {
+        MemberBudgets budgets = replica.usage().budgets();
+        long beforeTurn = replica.capture().version();
+        assertFalse(remoteCommits(0, 0, change(1, true), 0));
+        assertFalse(freshChangeCommits(1, 1, 10));
+        assertFalse(remoteCommits(1, replica.capture().version(), change(1, false), 10));
+
+        assertTrue(remoteCommits(0, beforeTurn, change(1, true), 20));
+
+        assertTrue(freshChangeCommits(1, 1, 20));
+        assertEquals(budgets, replica.usage().budgets());
+    }
+
+    @Test
+    void vanishedRemoteCallsHoldARowOnlyOnceAndLeavePlacesForTheMembers() throws IOException {
+        for (int call = 0; call < 2 * MemberBudgets.NODES_MAX; call++) {
+            assertFalse(remoteCommits(call, 0, change(1, true), 0));
+        }
+        loseAgain(2, 0);
+        assertTrue(replica.hasTurn(2));
+        assertEquals(replica.digest(), SampleBatches.restored(SampleBatches.snapshotOf(replica), 1 << 30).digest());
+
+        long now = 0;
+        while (!retryCommits(2, now)) {
+            now += RowTurns.MILLIS_MIN;
+        }
+
+        assertEquals(MemberBudgets.NODES_MAX / 2 * RowTurns.MILLIS_MIN, now);
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.paxos.tables.Table;
 import io.paxos.tables.TableMachine;
 import io.paxos.tables.Tables;
 import io.paxos.tables.WorkQueue;
+import io.paxos.testing.TestCluster;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.Ports;
 import io.paxos.transport.netty.admin.AdminServer;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +55,10 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
 
 /** When the node starts and ends, and what its probes show meanwhile. */
 class SpringLifecycleTest extends SpringFixture {
@@ -328,6 +333,52 @@ class SpringLifecycleTest extends SpringFixture {
 
         assertFalse(mailer.hasStartedNode);
         assertEquals(List.of("sending a", "sent", "closed"), mailer.calls);
+    }
+
+    /** Its handler returns only after the context has begun to close. */
+    static final class RemoteMailer implements AutoCloseable, ApplicationListener<ContextClosedEvent>, Ordered {
+        final List<String> calls = new CopyOnWriteArrayList<>();
+        private final CountDownLatch closing = new CountDownLatch(1);
+
+        RemoteMailer(Tables tables) {
+            tables.work(Mailer.MAILS, 1, item -> {
+                calls.add("sending " + item.value());
+                closing.await();
+                calls.add("sent " + tables.update(rows -> rows.finish(item)));
+            });
+        }
+
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void onApplicationEvent(ContextClosedEvent event) {
+            closing.countDown();
+        }
+
+        @Override
+        public void close() {
+            calls.add("closed");
+        }
+    }
+
+    @Test
+    void remoteAddressesGiveTablesWhoseWorkersEndBeforeTheBeansThatTheyUse() throws IOException {
+        try (var cluster = TestCluster.of(1, TableMachine::new);
+                var endpoint = NettyClientEndpoint.on("127.0.0.1", 0).gateway(cluster.node(1).clients()).start()) {
+            properties.clear();
+            properties.put("paxos.remote.addresses", "127.0.0.1:" + endpoint.localAddress().getPort());
+            start(RemoteMailer.class);
+            RemoteMailer mailer = context.getBean(RemoteMailer.class);
+            context.getBean(Tables.class).withTimeout(TIMEOUT).update(rows -> rows.enqueue(Mailer.MAILS, "a"));
+            eventually("the handler", () -> !mailer.calls.isEmpty());
+
+            context.close();
+
+            assertEquals(List.of("sending a", "sent true", "closed"), mailer.calls);
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.paxos.transport.netty.spring;
 import static io.paxos.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,7 @@ import io.paxos.ReplicatedLog;
 import io.paxos.internal.facade.RunningServers;
 import io.paxos.model.ClusterId;
 import io.paxos.model.NodeId;
+import io.paxos.tables.Tables;
 import io.paxos.testing.TestCluster;
 import io.paxos.transport.netty.NettyTransport;
 import io.paxos.transport.netty.NettyTransportBuilder;
@@ -209,6 +211,7 @@ class SpringPropertiesTest extends SpringFixture {
                         .tag("outcome", "done")
                         .functionCounter()
                         .count());
+        assertSame(Tables.on(context.getBean(PaxosClient.class)), context.getBean(Tables.class));
         assertEquals("UP", statusOfClient());
         context.getBean(NettyClientEndpoint.class).close();
         eventually("the outage", () -> statusOfClient().equals("DOWN"));

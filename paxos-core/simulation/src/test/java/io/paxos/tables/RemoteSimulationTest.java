@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.paxos.tables;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.paxos.build.Effort;
+import io.paxos.build.PlantedBug;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Lets {@link SimulatedClient}s make half of the calls in the simulated runs of tables. Run a part of a long search,
+ * or replay a seed, with {@code -Dremote.firstSeed=N -Dremote.seeds=COUNT}.
+ */
+@Tag("simulation")
+class RemoteSimulationTest {
+    /** An even seed has no queue. */
+    private static final TableSeeds SEEDS =
+            new TableSeeds("remote.firstSeed", seed -> new TableRun(2 * seed).withRemoteCallers());
+
+    private static final int PLANTED_SEEDS_MAX = 300;
+
+    @Test
+    void remoteCallersAreStrictlySerializableAndEachFunctionSeesOneState() {
+        int seeds = Integer.getInteger("remote.seeds", Effort.of(40, 10_000));
+
+        Map<String, Integer> ends = SEEDS.search(Long.getLong("remote.firstSeed", 1), seeds);
+
+        if (seeds >= 40) {
+            assertTrue(ends.get("RemoteReturned") > 20 * seeds, ends::toString);
+            List<String> rare = List.of("RemoteCrash", "LostCapture", "RemoteUnknown", "RemoteTimedOut", "RemoteFull");
+            assertTrue(ends.keySet().containsAll(rare), ends::toString);
+        }
+    }
+
+    /** {@link PlantedBug} calls this with the changed class. */
+    void searchUntilAViolation() {
+        SEEDS.search(1, PLANTED_SEEDS_MAX);
+    }
+
+    static Stream<TableSimulationTest.Trap> traps() {
+        return Stream.of(
+                new TableSimulationTest.Trap(
+                        "a late copy of the first query changes the state of a function",
+                        "runtime.TableQueries",
+                        "(!opens && state.version() != query.version())",
+                        "false"),
+                new TableSimulationTest.Trap(
+                        "another member answers from its present state",
+                        "runtime.TableQueries",
+                        "query.version() == TableQuery.ReadRows.OPENS;",
+                        "query.version() == TableQuery.ReadRows.OPENS || !captures.containsKey(query.capture());"),
+                new TableSimulationTest.Trap(
+                        "a remote update with an unknown outcome runs again",
+                        "batch.RemoteUpdate",
+                        "} else if (call.mayTakeEffect()) {",
+                        "} else if (false) {"),
+                new TableSimulationTest.Trap(
+                        "a sent remote update times out without effect",
+                        "batch.RemoteUpdate",
+                        "call.stage = UpdateCall.Stage.SENT;",
+                        ""));
+    }
+
+    @Tag("planted")
+    @ParameterizedTest
+    @MethodSource("traps")
+    void theSimulationFindsAPlantedBug(TableSimulationTest.Trap trap, @TempDir Path output) throws Exception {
+        Class<?> target = Class.forName("io.paxos.internal.tables." + trap.targetClass());
+        String failure = new PlantedBug(target, trap.original(), trap.replacement())
+                .failureOf(RemoteSimulationTest.class, "searchUntilAViolation", output);
+        assertTrue(failure.contains("-Dremote.firstSeed="), failure);
+    }
+}
