@@ -73,7 +73,9 @@ enum Texts {
         if (command.equals("bad")) {
             throw new ArithmeticException("/ by zero");
         }
-        return command.isEmpty() ? text : text + command + "@" + entry.position().slot() + " ";
+        return command.isEmpty()
+                ? text
+                : text + command + "@" + entry.position().slot() + " ";
     }
 
     private static final class InMemory implements StateMachine {

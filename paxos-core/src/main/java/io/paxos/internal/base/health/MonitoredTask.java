@@ -21,7 +21,7 @@ public enum MonitoredTask {
     ADDRESSES("storing the members' addresses", Ends.AT_SUCCESS, 30, "a restart may not find the members"),
     AGES("storing the file age", Ends.AT_SUCCESS, 30, "an old copy of a directory may get a vote"),
     JOINS("storing the file joins", Ends.AT_SUCCESS, 30, "an abandoned learner may stay after a restart"),
-    TIMES("storing the file log-times", Ends.AT_SUCCESS, 30, "a restore to a time may stop too early"),
+    LOG_TIMES("storing the file log-times", Ends.AT_SUCCESS, 30, "a restore to a time may stop too early"),
     PERMIT("checking or deleting the file found", Ends.AT_SUCCESS, 30, "check the rights of the directory"),
     VALIDATION("validate(), keys() or requiredRelease()", Ends.SOON, 10, "commands may wait for it"),
     LISTENER("the NodeListener", Ends.SOON, 30, "it may miss events"),

@@ -61,7 +61,8 @@ public final class PastDirectory implements PastSource {
         this.times = new ArrayList<>(SlotTimesFile.read(storage, founding.id()));
         long endMillis = isRunning ? epochMillis.getAsLong() : RestoreTiming.lastWriteMicrosOf(storage) / 1_000;
         times.add(new Mark(
-                lastSlot(), Math.max(endMillis, times.isEmpty() ? 0 : times.getLast().epochMillis())));
+                lastSlot(),
+                Math.max(endMillis, times.isEmpty() ? 0 : times.getLast().epochMillis())));
     }
 
     private static InspectedJournal.Owner ownerOf(Storage storage) throws IOException {

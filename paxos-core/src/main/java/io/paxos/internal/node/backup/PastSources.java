@@ -146,6 +146,9 @@ public final class PastSources {
 
     /** Returns the earliest time at which a source had the slot. */
     public Optional<Instant> timeOf(long slot) {
+        if (slot > lastSlot()) { // The marks of a running node can be newer than the reading of its log.
+            return Optional.empty();
+        }
         return sources.stream()
                 .flatMap(source -> source.times().stream()
                         .filter(mark -> mark.slot() >= slot)

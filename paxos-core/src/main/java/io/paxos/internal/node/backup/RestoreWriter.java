@@ -132,7 +132,8 @@ public final class RestoreWriter {
         SourceFailures skips = plan.findLaterSkips();
         for (PastSources.Start start : plan.starts()) {
             try (SnapshotSource saved = start.source().openState(start.slot())) {
-                List<Membership> old = saved == null ? List.of(start.source().membership()) : membershipsOf(saved.meta());
+                List<Membership> old =
+                        saved == null ? List.of(start.source().membership()) : membershipsOf(saved.meta());
                 OldState state = plan.stateFrom(start, saved, skips, observer);
                 long total = state.bytes() + plan.sources().logBytes();
                 return write(old, state, null, bytes -> observer.progress(Math.min(bytes, total), total));

@@ -102,7 +102,7 @@ final class DirectoryUpkeep {
                 attempt(MonitoredTask.PERMIT, () -> permit.poll(belongsToCluster(status)));
                 attempt(MonitoredTask.AGES, this::storeAges);
                 attempt(MonitoredTask.JOINS, joins::storeChanges);
-                attempt(MonitoredTask.TIMES, () -> storeTime(status, mark));
+                attempt(MonitoredTask.LOG_TIMES, () -> storeTime(status, mark));
             });
         }
     }
