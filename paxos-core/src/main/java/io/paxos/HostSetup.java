@@ -223,6 +223,7 @@ final class HostSetup implements HostConfiguration.Nodes {
 
     private static NodeBuilder adjustedBuilder(ObjIntConsumer<NodeBuilder> adjustment, int group) {
         NodeBuilder replica = PaxosNode.builder().alpha(REPLICA_ALPHA);
+        replica.isGroupReplica = true;
         replica.defaultSnapshotEveryBytes = REPLICA_SNAPSHOT_EVERY_BYTES;
         replica.failurePolicy = FailurePolicy.WAIT_UNLESS_TEMPORARY;
         adjustment.accept(replica, group);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -18,6 +19,14 @@ public interface NodeAwareStateMachine extends StateMachine {
 
     /** Runs once after {@link #onStart} has returned, when the node is closed or has failed. It must not block. */
     void onEnd(NodeEnd end);
+
+    /**
+     * Returns the default of {@link NodeBuilder#logRetainedAge}, which gives a {@link PastState} its reach. The builder
+     * calls this method before the start.
+     */
+    default Duration logRetainedAge() {
+        return Duration.ZERO;
+    }
 
     /**
      * Returns the reasons that {@link PaxosNode#health} adds, with the code {@code task}. They do not affect readiness.

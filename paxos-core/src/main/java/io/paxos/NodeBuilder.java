@@ -97,6 +97,9 @@ public final class NodeBuilder {
     @Nullable
     Boolean formatIfEmpty;
 
+    /** Whether this node is the replica of a group. */
+    boolean isGroupReplica;
+
     /** The directory of the host, if this node is its placement. */
     @Nullable
     Path hostDirectory;
@@ -156,7 +159,8 @@ public final class NodeBuilder {
     @Nullable
     Long logRetainedBytes;
 
-    Duration logRetainedAge = Duration.ZERO;
+    @Nullable
+    Duration logRetainedAge;
 
     @Nullable
     Long logRetainedBytesMax;
@@ -720,7 +724,11 @@ public final class NodeBuilder {
 
     /**
      * Keeps entries for readers until they are this old, in agreed time, within {@link #logRetainedBytesMax}. This is
-     * no deadline for their deletion. Default: 0.
+     * no deadline for their deletion. Default: 0, or {@link NodeAwareStateMachine#logRetainedAge}.
+     *
+     * <p>With this setting or {@link #logRetainedBytes}, a state in memory also keeps up to four older snapshots,
+     * within an eighth of the volume. A {@link PastState} then reaches back at least half of this age. A host's
+     * replicas keep none.
      */
     public NodeBuilder logRetainedAge(Duration age) {
         this.logRetainedAge = Objects.requireNonNull(age, "logRetainedAge");

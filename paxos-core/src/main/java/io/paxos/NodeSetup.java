@@ -22,6 +22,7 @@ import io.paxos.internal.node.driver.DiskTimeouts;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.member.PreferredLeaders;
 import io.paxos.internal.node.driver.read.LogRetention;
+import io.paxos.internal.node.driver.read.LogRetention.WayBack;
 import io.paxos.internal.node.driver.state.SnapshotOptions;
 import io.paxos.internal.node.runtime.NodeSettings;
 import io.paxos.internal.node.time.CommitClock;
@@ -231,7 +232,6 @@ final class NodeSetup {
 
     @SuppressWarnings("ReferenceEquality") // NONE is one instance.
     private static LogRetention retention(NodeBuilder builder) {
-        Duration age = builder.logRetainedAge;
         Long bytesMax = builder.logRetainedBytesMax;
         if (builder.witness) {
             long limit = Objects.requireNonNullElse(bytesMax, LogRetention.DEFAULT.bytesMax());
@@ -245,7 +245,10 @@ final class NodeSetup {
         if (bytesMax != null) {
             requireAtLeast("logRetainedBytesMax", bytesMax, "logRetainedBytes", bytes);
         }
-        return new LogRetention(
+        Duration defaultAge =
+                builder.stateMachine instanceof NodeAwareStateMachine aware ? aware.logRetainedAge() : Duration.ZERO;
+        Duration age = Objects.requireNonNullElse(builder.logRetainedAge, defaultAge);
+        var retention = new LogRetention(
                 bytes,
                 age.isZero()
                         ? 0
@@ -256,6 +259,10 @@ final class NodeSetup {
                 builder.logRetainedBytes == null,
                 bytesMax == null,
                 false);
+        return builder.isGroupReplica
+                ? retention
+                : retention.with(
+                        builder.logRetainedAge == null && !age.isZero() ? WayBack.BY_DEFAULT : WayBack.BY_SETTING);
     }
 
     /** Checks the rules of {@link Timing} first, so that the messages name the methods of the builder. */

@@ -144,6 +144,12 @@ public final class TableMachine implements NodeAwareStateMachine {
         }
     }
 
+    /** Returns 150 minutes, so that a {@link io.paxos.PastState} reaches back at least 75 minutes. */
+    @Override
+    public Duration logRetainedAge() {
+        return Duration.ofMinutes(150);
+    }
+
     @Override
     public List<String> problems() {
         List<String> problems =

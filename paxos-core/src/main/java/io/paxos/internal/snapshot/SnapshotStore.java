@@ -339,7 +339,8 @@ public final class SnapshotStore {
         }
     }
 
-    private void deleteUnneeded() {
+    /** Deletes the older snapshots that are neither held nor pinned. */
+    public void deleteUnneeded() {
         for (SnapshotId each : kept.removeUnneeded()) {
             deleteLeftover(SnapshotFileNames.complete(each.slot()));
         }

@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,7 @@ public final class SnapshotFiles {
 
     private final SnapshotStore store;
     private volatile SnapshotInterval early = SnapshotInterval.NONE;
+    private volatile LongPredicate isKeptForRestores = slot -> false;
     private @Nullable IncomingSnapshot incoming;
     private SnapshotId held = SnapshotId.NONE;
     /** Null if the state is in memory. */
@@ -136,17 +138,27 @@ public final class SnapshotFiles {
      */
     public void keepStartOf(SnapshotInterval interval) {
         early = interval;
-        store.pin(slot -> slot == interval.startSlot());
+        store.pin(slot -> slot == interval.startSlot() || isKeptForRestores.test(slot));
+    }
+
+    /** Also keeps the snapshots whose slots pass the test. Call it after {@link #keepStartOf}. */
+    public void keepForRestores(LongPredicate slots) {
+        isKeptForRestores = slots;
     }
 
     /**
      * Returns the oldest snapshot that covers the slot. For slot 0, returns the newest one that is not an early one.
-     * Returns the newest if there is no such snapshot.
+     * Returns the newest if there is no such snapshot. Skips those that are kept only for restores, because a member
+     * would have to apply much more log.
      */
     private SnapshotId select(long slot) {
         SnapshotInterval interval = early;
         boolean isNewestEarly = interval.contains(newest().slot());
+        long neededSlot = store.floor();
         return store.kept().stream()
+                .filter(id -> id.slot() >= neededSlot
+                        || id.slot() == interval.startSlot()
+                        || !isKeptForRestores.test(id.slot()))
                 .filter(id -> slot > 0 ? id.slot() >= slot : isNewestEarly && id.slot() == interval.startSlot())
                 .findFirst()
                 .orElseGet(this::newest);

@@ -177,6 +177,11 @@ final class IterationOutput implements WorkerPorts, SnapshotPorts {
     }
 
     @Override
+    public void thinOut(long floor, long bytesMax, boolean isVolumeShort) {
+        addSnapshotTask(new SnapshotTask.ThinOut(floor, bytesMax, isVolumeShort));
+    }
+
+    @Override
     public void resumeWrite() {
         addSnapshotTask(new SnapshotTask.ResumeWrite());
     }

@@ -21,6 +21,7 @@ import io.paxos.internal.node.apply.StartupState;
 import io.paxos.internal.node.driver.read.LogRetention;
 import io.paxos.internal.node.driver.state.StateKind;
 import io.paxos.internal.node.failure.RestartNeededException;
+import io.paxos.internal.snapshot.SnapshotException;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
@@ -37,6 +38,10 @@ final class MemoryKeeper implements StateKeeper {
     private final StateFiles files;
     private final SnapshotFiles snapshots;
     private final boolean isLogTheState;
+
+    /** Null if the node keeps only the snapshots that it needs. */
+    private final @Nullable OlderSnapshots older;
+
     private final ReportInbox inbox;
     private final SnapshotTasks.Owner owner;
 
@@ -57,8 +62,12 @@ final class MemoryKeeper implements StateKeeper {
         this.files = files;
         this.snapshots = files.snapshots();
         this.isLogTheState = retention.isLogTheState();
+        this.older = retention.keepsOlderSnapshots() ? new OlderSnapshots() : null;
         this.inbox = inbox;
         this.owner = owner;
+        if (older != null) {
+            snapshots.keepForRestores(older::contains);
+        }
     }
 
     @Override
@@ -73,6 +82,11 @@ final class MemoryKeeper implements StateKeeper {
 
     @Override
     public StartupState open(DurableState recovered) throws IOException {
+        for (SnapshotId id : snapshots.store().kept()) {
+            if (id.slot() >= recovered.floor() && !files.log().interval().contains(id.slot())) {
+                keepForRestores(id);
+            }
+        }
         return StartupState.find(snapshots.store(), recovered);
     }
 
@@ -93,6 +107,7 @@ final class MemoryKeeper implements StateKeeper {
 
     @Override
     public InstallResult install(SnapshotId id, LogApplier logApplier) throws IOException {
+        keepForRestores(id);
         return snapshots.restore(id, null, logApplier);
     }
 
@@ -190,7 +205,26 @@ final class MemoryKeeper implements StateKeeper {
                 postponed = null;
                 abandon(capture, new IOException(cancel.reason()));
             }
+            case SnapshotTask.ThinOut bounds -> thinOut(Objects.requireNonNull(older), bounds);
             default -> throw new IllegalArgumentException("unknown task: " + task);
+        }
+    }
+
+    private void thinOut(OlderSnapshots kept, SnapshotTask.ThinOut bounds) {
+        kept.dropBelow(bounds.floor());
+        kept.thinOut(snapshots.store().floor(), bounds.bytesMax(), bounds.isVolumeShort());
+        snapshots.store().deleteUnneeded();
+    }
+
+    private void keepForRestores(SnapshotId id) {
+        if (older == null) {
+            return;
+        }
+        try {
+            long agreedTimeMillis = snapshots.store().metaOf(id).agreedTimeMillis();
+            older.add(new OlderSnapshots.Saved(id.slot(), agreedTimeMillis, id.bytes()));
+        } catch (SnapshotException ignored) {
+            // No restore could start from it. If the node itself needs it, its verification reports the damage.
         }
     }
 
@@ -292,6 +326,9 @@ final class MemoryKeeper implements StateKeeper {
     private void reportSaved(SnapshotId id, LogIndex index) {
         long floor = snapshots.store().floor();
         earlySlot = isEarly ? id.slot() : 0;
+        if (!isEarly) {
+            keepForRestores(id);
+        }
         report(driver -> driver.snapshots().onSaved(id, floor, index), () -> owner.onTaken(id.slot()));
     }
 

@@ -41,6 +41,9 @@ public sealed interface SnapshotTask {
     /** Deletes the snapshots whose state the store includes. */
     record DeleteObsolete() implements SnapshotTask {}
 
+    /** Deletes the {@link OlderSnapshots} that are below the floor, or exceed a bound. */
+    record ThinOut(long floor, long bytesMax, boolean isVolumeShort) implements SnapshotTask {}
+
     /** Retains the snapshot that another member is fetching, and releases the previously retained one. */
     record Hold(SnapshotId id) implements SnapshotTask {}
 

@@ -15,6 +15,7 @@ import io.paxos.internal.node.apply.LogIndex;
  * @param hasDefaultSize whether {@link VolumeLimits} may lower {@code bytes}
  * @param hasDefaultBound the same for {@code bytesMax}
  * @param dropsWitnessLog whether a witness deletes log at {@code bytesMax}, instead of pausing the writes
+ * @param wayBack whether a state in memory keeps older snapshots
  */
 public record LogRetention(
         long bytes,
@@ -23,7 +24,19 @@ public record LogRetention(
         boolean isLogTheState,
         boolean hasDefaultSize,
         boolean hasDefaultBound,
-        boolean dropsWitnessLog) {
+        boolean dropsWitnessLog,
+        WayBack wayBack) {
+    /** Why a node keeps older snapshots, from which a restore can apply the retained log. */
+    public enum WayBack {
+        NONE,
+
+        /** The application retains log. */
+        BY_SETTING,
+
+        /** The state machine has supplied the age. No reader relies on it. */
+        BY_DEFAULT
+    }
+
     /** Retains the log only for holds, up to 4 GiB. */
     public static final LogRetention DEFAULT = new LogRetention(0, 0, 4L << 30, false);
 
@@ -36,6 +49,18 @@ public record LogRetention(
         }
     }
 
+    /** Creates a retention without older snapshots. */
+    public LogRetention(
+            long bytes,
+            long ageMillis,
+            long bytesMax,
+            boolean isLogTheState,
+            boolean hasDefaultSize,
+            boolean hasDefaultBound,
+            boolean dropsWitnessLog) {
+        this(bytes, ageMillis, bytesMax, isLogTheState, hasDefaultSize, hasDefaultBound, dropsWitnessLog, WayBack.NONE);
+    }
+
     /** Creates a retention whose sizes do not depend on the volume. */
     public LogRetention(long bytes, long ageMillis, long bytesMax, boolean isLogTheState) {
         this(bytes, ageMillis, bytesMax, isLogTheState, false, false, false);
@@ -46,6 +71,17 @@ public record LogRetention(
         return new LogRetention(1, 0, bytesMax, false, true, false, dropsLog);
     }
 
+    /** Returns a copy with older snapshots, unless it retains no log, or the log is the state. */
+    public LogRetention with(WayBack wanted) {
+        WayBack used = isEnabled() && !isLogTheState ? wanted : WayBack.NONE;
+        return new LogRetention(
+                bytes, ageMillis, bytesMax, isLogTheState, hasDefaultSize, hasDefaultBound, dropsWitnessLog, used);
+    }
+
+    public boolean keepsOlderSnapshots() {
+        return wayBack != WayBack.NONE;
+    }
+
     /** Returns whether the node retains log even without a hold. */
     public boolean isEnabled() {
         return bytes > 0 || ageMillis > 0;
@@ -53,7 +89,8 @@ public record LogRetention(
 
     /** Returns whether the application has asked for a size or an age that a new member does not fetch. */
     boolean isLocal() {
-        return !isLogTheState && (ageMillis > 0 || (bytes > 0 && !hasDefaultSize));
+        boolean hasOwnAge = ageMillis > 0 && wayBack != WayBack.BY_DEFAULT;
+        return !isLogTheState && (hasOwnAge || (bytes > 0 && !hasDefaultSize));
     }
 
     /**

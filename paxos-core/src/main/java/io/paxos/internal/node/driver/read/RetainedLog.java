@@ -323,6 +323,14 @@ public final class RetainedLog {
         return limits.availableOf(budgetBytes);
     }
 
+    public boolean keepsOlderSnapshots() {
+        return retention.keepsOlderSnapshots();
+    }
+
+    public long olderSnapshotBytesMax() {
+        return limits.olderSnapshotBytesMax();
+    }
+
     public VolumeLimits.Shortage shortage() {
         return limits.shortage();
     }

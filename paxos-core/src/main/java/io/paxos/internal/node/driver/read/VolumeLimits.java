@@ -35,6 +35,7 @@ public final class VolumeLimits {
     private static final int RESERVE_DIVISOR = 4;
     private static final int DEFAULT_SIZE_DIVISOR = 8;
     private static final int DEFAULT_BOUND_DIVISOR = 4;
+    private static final int OLDER_SNAPSHOTS_DIVISOR = 8;
     private static final int KEPT_DIVISOR = 512;
 
     /** A smaller log never gives way, because trimming it would free almost nothing. */
@@ -150,6 +151,11 @@ public final class VolumeLimits {
     boolean trimsYoungEntries(LogIndex index, long floor) {
         return index.newestSample().agreedTimeMillis() - index.sampleUpTo(floor).agreedTimeMillis()
                 < retention.ageMillis();
+    }
+
+    /** Returns the bound of the older snapshots. On a volume of unknown size, it equals that of the log. */
+    long olderSnapshotBytesMax() {
+        return volume.totalBytes() > 0 ? volume.totalBytes() / OLDER_SNAPSHOTS_DIVISOR : retention.bytesMax();
     }
 
     long bytesMax() {

@@ -111,6 +111,11 @@ class MemoryPolicy implements StatePolicy {
     }
 
     @Override
+    public void thinOutSnapshots(long floor, long bytesMax, boolean isVolumeShort) {
+        ports.thinOut(floor, bytesMax, isVolumeShort);
+    }
+
+    @Override
     public boolean isTakingSnapshot() {
         return schedule.isTaking();
     }

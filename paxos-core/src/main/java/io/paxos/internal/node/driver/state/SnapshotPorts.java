@@ -35,6 +35,14 @@ public interface SnapshotPorts {
     /** Deletes the snapshots whose state the store includes, unless they are held. Reports no result. */
     void deleteObsolete();
 
+    /**
+     * Deletes the older snapshots of a state in memory that the log does not continue, or that exceed a bound. Reports
+     * no result.
+     *
+     * @param isVolumeShort whether at least one must give way
+     */
+    void thinOut(long floor, long bytesMax, boolean isVolumeShort);
+
     /** Continues the write or flush that has called {@link SnapshotSaver#awaitMark}. */
     void resumeWrite();
 

@@ -217,6 +217,7 @@ public final class SnapshotSaver {
         if (policy.onSaved(snapshot, durableSlot, clock.iterationMillis()) && log.trim(allowedFloor(index), index)) {
             core.stepAndDrain(new Event.SnapshotTaken(log.floor()));
         }
+        thinOutSnapshots();
     }
 
     /** Records an attempt that produced no snapshot. The log is kept until the next one is due. */
@@ -243,6 +244,15 @@ public final class SnapshotSaver {
             policy.onSevereShortage(clock.iterationMillis());
         }
         trim();
+        if (!schedule.isTaking()) { // The deletion would wait for the write, and its end thins them out anyway.
+            thinOutSnapshots();
+        }
+    }
+
+    private void thinOutSnapshots() {
+        if (log.keepsOlderSnapshots()) {
+            policy.thinOutSnapshots(log.floor(), log.olderSnapshotBytesMax(), log.shortage() != VolumeLimits.Shortage.NONE);
+        }
     }
 
     private void trim() {

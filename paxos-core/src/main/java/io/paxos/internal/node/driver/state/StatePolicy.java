@@ -136,4 +136,7 @@ interface StatePolicy {
     default long expiryMillis() {
         return Long.MAX_VALUE;
     }
+
+    /** See {@link SnapshotPorts#thinOut}. Only a state in memory has older snapshots. */
+    default void thinOutSnapshots(long floor, long bytesMax, boolean isVolumeShort) {}
 }

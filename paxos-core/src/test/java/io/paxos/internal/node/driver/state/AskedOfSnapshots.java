@@ -41,6 +41,11 @@ final class AskedOfSnapshots implements SnapshotPorts {
     }
 
     @Override
+    public void thinOut(long floor, long bytesMax, boolean isVolumeShort) {
+        throw new AssertionError("a fetch deletes no older snapshot");
+    }
+
+    @Override
     public void cancelWrite(String reason) {
         throw new AssertionError(reason);
     }
