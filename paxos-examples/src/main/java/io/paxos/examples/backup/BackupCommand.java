@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "backup",
         sortOptions = false,
-        subcommands = BackupVerifyCommand.class,
+        subcommands = {BackupVerifyCommand.class, BackupReachCommand.class},
         description = "Copies the data of a running or stopped node into one file, or one for each group.")
 public final class BackupCommand extends Subcommand implements Callable<Integer> {
     private static final int WAIT_SECONDS_MAX = 86_400;
