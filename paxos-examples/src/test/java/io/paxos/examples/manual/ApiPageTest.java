@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks the names in {@code docs/reference/api.md}, its custom transport, and the Java code of
- * {@code docs/one-log/backup.md}.
+ * {@code docs/one-log/backup.md} and {@code docs/one-log/way-back.md}.
  */
 @Tag("slow")
 class ApiPageTest {
@@ -112,6 +112,25 @@ class ApiPageTest {
     @Test
     void examplesCompile() throws IOException {
         compileExamples();
+    }
+
+    @Test
+    void exampleOfAPastStateCompiles() throws IOException {
+        String example =
+                MarkdownPage.read("docs/one-log/way-back.md").codeBlocks("java").getFirst();
+        String program = """
+                import io.paxos.*;
+                import io.paxos.model.*;
+                import java.nio.file.Path;
+                import java.time.Instant;
+
+                public final class WayBack {
+                    static void restore(Path backup, Path directory, Path newDirectory) throws Exception {
+                        %s
+                    }
+                }
+                """.formatted(example);
+        SnippetCompiler.compile(List.of(program), project);
     }
 
     @Test
