@@ -251,7 +251,8 @@ public final class SnapshotSaver {
 
     private void thinOutSnapshots() {
         if (log.keepsOlderSnapshots()) {
-            policy.thinOutSnapshots(log.floor(), log.olderSnapshotBytesMax(), log.shortage() != VolumeLimits.Shortage.NONE);
+            boolean isVolumeShort = log.shortage() != VolumeLimits.Shortage.NONE;
+            policy.thinOutSnapshots(log.floor(), log.olderSnapshotBytesMax(), isVolumeShort);
         }
     }
 
