@@ -51,7 +51,7 @@ final class RecentChanges {
     }
 
     /** Makes all earlier numbers invalid, because some writes will not be recorded. */
-    synchronized void interrupt() {
+    synchronized void stopRecording() {
         isRecording = false;
         changes.clear();
         bytes = 0;
@@ -60,7 +60,7 @@ final class RecentChanges {
 
     synchronized void expire(long nowMillis) {
         if (isRecording && nowMillis - askedMillis > IDLE_MILLIS_MAX) {
-            interrupt();
+            stopRecording();
         }
     }
 

@@ -118,6 +118,6 @@ public final class TableQueries {
 
     /** A snapshot has replaced the state. */
     public void onRestored() {
-        changes.interrupt();
+        changes.stopRecording();
     }
 }
