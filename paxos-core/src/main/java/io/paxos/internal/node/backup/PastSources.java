@@ -135,11 +135,12 @@ public final class PastSources {
     /** Returns null if no source names the cluster. */
     @Nullable
     ClusterId cluster() {
-        return sources.stream()
-                .map(PastSource::cluster)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
+        for (PastSource source : sources) {
+            if (source.cluster() != null) {
+                return source.cluster();
+            }
+        }
+        return null;
     }
 
     // ---- times ----------------------------------------------------------------------------------------------

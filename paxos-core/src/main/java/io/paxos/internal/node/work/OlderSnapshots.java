@@ -64,7 +64,8 @@ final class OlderSnapshots {
     }
 
     private long gapWithout(Saved snapshot) {
-        return bySlot.higherEntry(snapshot.slot()).getValue().agreedTimeMillis()
-                - bySlot.lowerEntry(snapshot.slot()).getValue().agreedTimeMillis();
+        Saved previous = bySlot.headMap(snapshot.slot()).sequencedValues().getLast();
+        Saved next = bySlot.tailMap(snapshot.slot() + 1).sequencedValues().getFirst();
+        return next.agreedTimeMillis() - previous.agreedTimeMillis();
     }
 }
