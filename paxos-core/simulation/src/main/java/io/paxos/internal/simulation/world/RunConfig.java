@@ -261,7 +261,8 @@ public final class RunConfig {
         long bytes = isEnabled ? pick(random, 0, 500, 3_000, 1 << 30) : 0;
         long ageMillis = isEnabled && (bytes == 0 || random.nextInt(4) == 0) ? pick(random, 100, 1_000) : 0;
         long bytesMax = bytes + pick(random, 0, 2_000, 1 << 30, 1 << 30);
-        return new LogRetention(bytes, ageMillis, bytesMax, isEnabled && random.nextBoolean());
+        var retention = new LogRetention(bytes, ageMillis, bytesMax, isEnabled && random.nextBoolean());
+        return retention.with(LogRetention.WayBack.BY_SETTING);
     }
 
     /** Picks up to three of all nodes, including learners and spare nodes. */
