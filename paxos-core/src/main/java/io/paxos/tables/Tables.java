@@ -180,7 +180,8 @@ public final class Tables {
     /** Like {@link #updateOnce(String, String, Codec, Function)}, with the future of {@link #updateAsync}. */
     public <R> CompletableFuture<R> updateOnceAsync(
             String requestId, String fingerprint, Codec<R> result, Function<Rows, R> function) {
-        return updateOf(function, new StoredRequest<>(requestId, fingerprint, result), false).start();
+        return updateOf(function, new StoredRequest<>(requestId, fingerprint, result), false)
+                .start();
     }
 
     private <R extends @Nullable Object> TableUpdate<R> updateOf(

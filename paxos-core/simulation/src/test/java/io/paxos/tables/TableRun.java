@@ -171,7 +171,8 @@ final class TableRun {
     }
 
     int commandBytesMax() {
-        return (int) Math.min(cluster.driverOptions().limits().batchBytesMax() - 128, cluster.config().submittedBytesMax / 2);
+        return (int) Math.min(
+                cluster.driverOptions().limits().batchBytesMax() - 128, cluster.config().submittedBytesMax / 2);
     }
 
     boolean hasIndexes() {

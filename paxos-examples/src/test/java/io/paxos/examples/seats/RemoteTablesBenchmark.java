@@ -46,14 +46,16 @@ final class RemoteTablesBenchmark {
 
     public static void main(String[] arguments) throws Exception {
         List<PaxosNode> nodes = new ArrayList<>();
-        List<Tables> members = TablesBenchmark.start(Files.createDirectory(Path.of(arguments[0])), TableMachine::new, nodes)
-                .stream()
-                .map(TableMachine::tables)
-                .toList();
+        List<Tables> members =
+                TablesBenchmark.start(Files.createDirectory(Path.of(arguments[0])), TableMachine::new, nodes).stream()
+                        .map(TableMachine::tables)
+                        .toList();
         List<NettyClientEndpoint> endpoints = new ArrayList<>();
         PaxosClientBuilder builder = PaxosClient.builder();
         for (PaxosNode node : nodes) {
-            endpoints.add(NettyClientEndpoint.on("127.0.0.1", 0).gateway(node.clients()).start());
+            endpoints.add(NettyClientEndpoint.on("127.0.0.1", 0)
+                    .gateway(node.clients())
+                    .start());
             builder.address("127.0.0.1", endpoints.getLast().localAddress().getPort());
         }
         try (PaxosClient client = builder.connect()) {
@@ -67,7 +69,9 @@ final class RemoteTablesBenchmark {
     private void run(int rounds) throws InterruptedException {
         for (int from = 0; from < ROWS; from += 4_000) {
             List<Integer> ids = IntStream.range(from, from + 4_000).boxed().toList();
-            follower.update(rows -> ids.stream().map(id -> rows.put(ACCOUNTS, id, new Account(0))).toList());
+            follower.update(rows -> ids.stream()
+                    .map(id -> rows.put(ACCOUNTS, id, new Account(0)))
+                    .toList());
         }
         for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
             isWarm = round >= 0;
@@ -95,8 +99,14 @@ final class RemoteTablesBenchmark {
                 rows.put(ACCOUNTS, to, new Account(both.get(to).cents() + 1));
                 return rows.put(ACCOUNTS, from, new Account(both.get(from).cents() - 1));
             }
-            rows.put(ACCOUNTS, to, new Account(rows.get(ACCOUNTS, to).orElseThrow().cents() + 1));
-            return rows.put(ACCOUNTS, from, new Account(rows.get(ACCOUNTS, from).orElseThrow().cents() - 1));
+            rows.put(
+                    ACCOUNTS,
+                    to,
+                    new Account(rows.get(ACCOUNTS, to).orElseThrow().cents() + 1));
+            return rows.put(
+                    ACCOUNTS,
+                    from,
+                    new Account(rows.get(ACCOUNTS, from).orElseThrow().cents() - 1));
         };
     }
 
@@ -105,7 +115,9 @@ final class RemoteTablesBenchmark {
     }
 
     private List<ClosedLoad> onMembers(int inFlight, int accounts) {
-        return members.stream().map(tables -> load(tables, inFlight, accounts, false)).toList();
+        return members.stream()
+                .map(tables -> load(tables, inFlight, accounts, false))
+                .toList();
     }
 
     private static List<ClosedLoad> finish(List<ClosedLoad> loads) throws InterruptedException {
@@ -137,6 +149,9 @@ final class RemoteTablesBenchmark {
         List<ClosedLoad> ofClient = finish(List.of(load(remote, 2, 1, false)));
         TablesBenchmark.stop(ofMembers);
         add("one row: updates per second", TablesBenchmark.rateOf(ofClient), TablesBenchmark.rateOf(ofMembers) / 3);
-        add("one row: longest call in ms", TablesBenchmark.worstAt(100, ofClient), TablesBenchmark.worstAt(100, ofMembers));
+        add(
+                "one row: longest call in ms",
+                TablesBenchmark.worstAt(100, ofClient),
+                TablesBenchmark.worstAt(100, ofMembers));
     }
 }

@@ -86,17 +86,30 @@ class RemoteTablesTest {
     void aClientUpdatesReadsAndScansLikeAMember() {
         assertEquals(new Account("owner 1", 130), remote.update(rows -> add(rows, 1, 30)));
         var own = new IllegalStateException("overdraft");
-        assertSame(own, assertThrows(IllegalStateException.class, () -> remote.update(rows -> {
-            add(rows, 1, 5);
-            throw own;
-        })));
+        assertSame(
+                own,
+                assertThrows(
+                        IllegalStateException.class,
+                        () -> remote.update(rows -> {
+                            add(rows, 1, 5);
+                            throw own;
+                        })));
         assertTrue(remote.updateAsync(rows -> rows.delete(ACCOUNTS, 498)).join());
 
         assertEquals(130, centsOf(member, 1));
-        assertEquals(List.of(499, 497), remote.read(rows -> rows.scan(ACCOUNTS).descending().limit(2).keys()));
-        assertEquals(List.of(7, 1), List.copyOf(remote.read(rows -> rows.getAll(ACCOUNTS, List.of(7, 498, 1))).keySet()));
+        assertEquals(
+                List.of(499, 497),
+                remote.read(rows -> rows.scan(ACCOUNTS).descending().limit(2).keys()));
+        assertEquals(
+                List.of(7, 1),
+                List.copyOf(remote.read(rows -> rows.getAll(ACCOUNTS, List.of(7, 498, 1)))
+                        .keySet()));
         assertEquals(499, remote.check(ACCOUNTS));
-        assertEquals(130, member.read(ReadLevel.atLeast(remote.<Long>read(Rows::slot)), rows -> rows.get(ACCOUNTS, 1)).orElseThrow().cents());
+        assertEquals(
+                130,
+                member.read(ReadLevel.atLeast(remote.<Long>read(Rows::slot)), rows -> rows.get(ACCOUNTS, 1))
+                        .orElseThrow()
+                        .cents());
         assertSame(remote, Tables.on(client));
         assertThrows(IllegalArgumentException.class, () -> Tables.on(served.cluster.leader()));
     }
@@ -122,7 +135,8 @@ class RemoteTablesTest {
             for (int id = 0; id < 20; id++) {
                 cents += rows.get(ACCOUNTS, id).orElseThrow().cents();
                 int next = id + 1;
-                CompletableFuture.runAsync(() -> member.update(others -> add(others, next, 1))).join();
+                CompletableFuture.runAsync(() -> member.update(others -> add(others, next, 1)))
+                        .join();
             }
             return cents;
         });
@@ -149,11 +163,14 @@ class RemoteTablesTest {
         });
         read.join();
 
-        PaxosException failed = assertThrows(PaxosException.class, () -> remote.read(rows -> {
-            var _ = rows.get(ACCOUNTS, 1);
-            CompletableFuture.runAsync(() -> served.kill(served.cluster.leader())).join();
-            return rows.get(ACCOUNTS, 2);
-        }));
+        PaxosException failed = assertThrows(
+                PaxosException.class,
+                () -> remote.read(rows -> {
+                    var _ = rows.get(ACCOUNTS, 1);
+                    CompletableFuture.runAsync(() -> served.kill(served.cluster.leader()))
+                            .join();
+                    return rows.get(ACCOUNTS, 2);
+                }));
         killed.complete(true);
 
         assertTrue(failed.isTransient(), failed::toString);
@@ -203,10 +220,12 @@ class RemoteTablesTest {
 
         assertEquals(Optional.of(new OnlyCents(100)), remote.read(rows -> rows.get(narrower, 1)));
         for (Function<Rows, ?> write : List.<Function<Rows, ?>>of(
-                rows -> rows.put(narrower, 1, new OnlyCents(5)), rows -> rows.put(other, 900, new OtherCents("", "")))) {
+                rows -> rows.put(narrower, 1, new OnlyCents(5)),
+                rows -> rows.put(other, 900, new OtherCents("", "")))) {
             assertEquals(
                     TableException.Reason.INCOMPATIBLE,
-                    assertThrows(TableException.class, () -> remote.update(write)).reason());
+                    assertThrows(TableException.class, () -> remote.update(write))
+                            .reason());
         }
         assertEquals(500, member.check(ACCOUNTS));
     }
@@ -218,9 +237,12 @@ class RemoteTablesTest {
         byte[] budget = UpdateBatchCodec.encode(new UpdateBatch(new BatchSender(9, 1, 1), 0, List.of(), List.of()));
 
         assertEquals(100, centsOf(reader, 1));
-        assertFalse(assertThrows(PaxosException.class, () -> reader.update(rows -> add(rows, 1, 1))).isTransient());
-        assertFalse(assertThrows(PaxosException.class, () -> centsOf(stranger, 1)).isTransient());
-        assertFalse(assertThrows(PaxosException.class, () -> stranger.update(rows -> add(rows, 1, 1))).isTransient());
+        assertFalse(assertThrows(PaxosException.class, () -> reader.update(rows -> add(rows, 1, 1)))
+                .isTransient());
+        assertFalse(
+                assertThrows(PaxosException.class, () -> centsOf(stranger, 1)).isTransient());
+        assertFalse(assertThrows(PaxosException.class, () -> stranger.update(rows -> add(rows, 1, 1)))
+                .isTransient());
         assertInstanceOf(Outcome.Refused.class, client.executeAndWait(budget, ServedTables.TIMEOUT));
 
         assertEquals(100, centsOf(member, 1));
@@ -231,23 +253,28 @@ class RemoteTablesTest {
     void aFullQuotaIsNamedAndCountedByTheLeader() {
         Table<Integer, byte[]> blobs = Table.of("blobs", Integer.class, Codec.BYTES);
 
-        TableException full = assertThrows(TableException.class, () -> IntStream.range(0, 30)
-                .forEach(id -> remote.update(rows -> rows.put(blobs, id, new byte[200_000]))));
+        TableException full = assertThrows(
+                TableException.class,
+                () -> IntStream.range(0, 30)
+                        .forEach(id -> remote.update(rows -> rows.put(blobs, id, new byte[200_000]))));
 
         assertEquals(TableException.Reason.FULL, full.reason());
         assertTrue(full.getMessage().contains("of the quota of 4194304 bytes"), full.getMessage());
-        served.cluster.await("the refusal", () -> served.cluster.nodes().stream()
-                        .flatMap(node -> node.metrics().all().stream())
-                        .filter(metric -> metric.name().equals("paxos.quota.refusals"))
-                        .mapToDouble(Metric::value)
-                        .sum()
-                == 1);
+        served.cluster.await(
+                "the refusal",
+                () -> served.cluster.nodes().stream()
+                                .flatMap(node -> node.metrics().all().stream())
+                                .filter(metric -> metric.name().equals("paxos.quota.refusals"))
+                                .mapToDouble(Metric::value)
+                                .sum()
+                        == 1);
     }
 
     @Test
     void aWatchFollowsItsTableThroughTheLossOfAMemberAndEndsWithItsClient() {
         var cents = new AtomicLong();
-        Watch watch = remote.watch(ACCOUNTS, rows -> cents.set(rows.get(ACCOUNTS, 1).orElseThrow().cents()));
+        Watch watch = remote.watch(
+                ACCOUNTS, rows -> cents.set(rows.get(ACCOUNTS, 1).orElseThrow().cents()));
         served.cluster.await("the first rows", () -> cents.get() == 100);
 
         served.kill(served.cluster.leader());
@@ -266,13 +293,21 @@ class RemoteTablesTest {
         PaxosClient second = served.connect("writer");
         List.of(remote, Tables.on(second)).forEach(tables -> tables.work(mails, 2, item -> handled.add(item.value())));
 
-        remote.update(rows -> LongStream.range(0, 300).mapToObj(mail -> rows.enqueue(mails, mail)).toList());
+        remote.update(rows -> LongStream.range(0, 300)
+                .mapToObj(mail -> rows.enqueue(mails, mail))
+                .toList());
 
-        served.cluster.await("an empty queue", () -> member.read(rows -> rows.pending(mails, 1)).isEmpty());
-        assertEquals(LongStream.range(0, 300).boxed().toList(), handled.stream().sorted().toList());
+        served.cluster.await(
+                "an empty queue",
+                () -> member.read(rows -> rows.pending(mails, 1)).isEmpty());
+        assertEquals(
+                LongStream.range(0, 300).boxed().toList(),
+                handled.stream().sorted().toList());
         second.close();
         client.close();
-        served.cluster.await("the end of the threads", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().startsWith("paxos-client-queue")));
+        served.cluster.await(
+                "the end of the threads",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().startsWith("paxos-client-queue")));
     }
 }

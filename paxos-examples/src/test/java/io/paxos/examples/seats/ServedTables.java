@@ -28,19 +28,33 @@ final class ServedTables implements AutoCloseable {
     private final List<PaxosClient> clients = new ArrayList<>();
 
     ServedTables(Supplier<TableMachine> machines) throws IOException {
-        cluster = TestCluster.<TableMachine>builder(machines).voters(3).timeout(TIMEOUT).build().startAll();
+        cluster = TestCluster.<TableMachine>builder(machines)
+                .voters(3)
+                .timeout(TIMEOUT)
+                .build()
+                .startAll();
         for (PaxosNode node : cluster.nodes()) {
-            endpoints.put(node, NettyClientEndpoint.on("127.0.0.1", 0).gateway(node.clients()).guard(ServedTables::rightOf).start());
+            endpoints.put(
+                    node,
+                    NettyClientEndpoint.on("127.0.0.1", 0)
+                            .gateway(node.clients())
+                            .guard(ServedTables::rightOf)
+                            .start());
         }
     }
 
     private static Optional<ClientRight> rightOf(ClientLogin login) {
-        return Optional.ofNullable(Map.of("writer", ClientRight.WRITE, "reader", ClientRight.READ).get(login.user()));
+        return Optional.ofNullable(
+                Map.of("writer", ClientRight.WRITE, "reader", ClientRight.READ).get(login.user()));
     }
 
     PaxosClient connect(String user) {
-        PaxosClientBuilder builder = PaxosClient.builder().login(user, "password").timeout(TIMEOUT);
-        endpoints.values().forEach(each -> builder.address("127.0.0.1", each.localAddress().getPort()));
+        PaxosClientBuilder builder =
+                PaxosClient.builder().login(user, "password").timeout(TIMEOUT);
+        endpoints
+                .values()
+                .forEach(
+                        each -> builder.address("127.0.0.1", each.localAddress().getPort()));
         clients.add(builder.connect());
         return clients.getLast();
     }

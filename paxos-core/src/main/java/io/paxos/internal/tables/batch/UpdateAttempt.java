@@ -12,7 +12,6 @@ import io.paxos.internal.tables.state.UpdateRecord;
 import io.paxos.internal.tables.state.UpdateRecord.RangeRead;
 import io.paxos.internal.tables.state.UpdateRecord.Read;
 import io.paxos.internal.tables.state.UpdateRecord.Write;
-import io.paxos.model.Entry;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

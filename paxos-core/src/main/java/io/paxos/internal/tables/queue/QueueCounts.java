@@ -34,8 +34,7 @@ public record QueueCounts(long due, long later, long running, long failed, long 
      *
      * @param onHeld receives each running item, with the token of its claim
      */
-    public static QueueCounts of(
-            StateView state, QueueKeys keys, long dayMicros, BiConsumer<ItemPlace, Long> onHeld) {
+    public static QueueCounts of(StateView state, QueueKeys keys, long dayMicros, BiConsumer<ItemPlace, Long> onHeld) {
         KeySpan timed = keys.leasesIn(Section.TIMED);
         byte[] firstLater = keys.leaseKeyOf(new ItemPlace(Section.TIMED, dayMicros + 1, ""));
         long due = 0;

@@ -78,7 +78,8 @@ public sealed interface QueueStep {
         @Override
         public ReportResult run(UpdateAttempt update) {
             var result = new ReportResult(new ArrayList<>());
-            queue.expect(update, reports.stream().map(report -> report.claimed.item().place()));
+            queue.expect(
+                    update, reports.stream().map(report -> report.claimed.item().place()));
             for (ItemReport report : reports) {
                 LeasedItem claimed = report.claimed;
                 switch (report.kind) {

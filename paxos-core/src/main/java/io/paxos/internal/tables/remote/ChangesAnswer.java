@@ -31,7 +31,8 @@ public record ChangesAnswer(long next, List<RowChange> changes) {
                 if (verdicts.get(i).kind() == UpdateVerdict.Kind.COMMITTED) {
                     updates.get(i).writes().stream()
                             .filter(write -> RowKeys.isRow(write.key()))
-                            .forEach(write -> changes.add(new RowChange(entry.position().slot(), write)));
+                            .forEach(write ->
+                                    changes.add(new RowChange(entry.position().slot(), write)));
                 }
             }
             return changes;

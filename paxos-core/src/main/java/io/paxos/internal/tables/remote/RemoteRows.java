@@ -142,7 +142,8 @@ public final class RemoteRows implements OpenState {
         cachedBytes += (long) OVERHEAD_BYTES * answer.covered().size();
         for (RowsAnswer.VersionedRow each : answer.rows()) {
             rows.put(each.row().key(), each);
-            cachedBytes += (long) OVERHEAD_BYTES + each.row().key().length + each.row().value().length;
+            cachedBytes +=
+                    (long) OVERHEAD_BYTES + each.row().key().length + each.row().value().length;
         }
         pageRows = answer.rows().size() >= pageRows ? Math.min(PAGE_ROWS_MAX, 4 * pageRows) : pageRows;
         spans.subList(needed.size(), spans.size()).reversed().stream()

@@ -45,7 +45,8 @@ public record UsageAnswer(TableSettings settings, TableUsage usage, long changeV
                         TableSettings.readFrom(in),
                         new TableUsage(in.getLong(), in.getLong(), 0, readBudgets(in)),
                         in.getLong(),
-                        QueryFields.readList(in, TableQuery.ITEMS_MAX, _ -> new TableSize(in.getLong(), in.getLong()))));
+                        QueryFields.readList(
+                                in, TableQuery.ITEMS_MAX, _ -> new TableSize(in.getLong(), in.getLong()))));
     }
 
     private static MemberBudgets readBudgets(ByteBuffer in) {

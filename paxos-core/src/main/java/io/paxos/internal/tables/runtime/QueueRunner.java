@@ -70,8 +70,7 @@ public final class QueueRunner {
         this.task = task;
         var tokens = new SplittableRandom(UUID.randomUUID().getMostSignificantBits());
         this.dispatcher = new QueueDispatcher(queue, policy, workers, tokens, QueueRunner::dayMicros);
-        String name =
-                "paxos-" + runtime.name() + "-queue-" + queue.keys().name();
+        String name = "paxos-" + runtime.name() + "-queue-" + queue.keys().name();
         for (int i = 0; i <= workers; i++) {
             threads.add(new Thread(i == 0 ? this::runPolls : this::runWorker, i == 0 ? name : name + "-" + i));
         }

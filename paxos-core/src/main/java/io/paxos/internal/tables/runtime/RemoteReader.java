@@ -77,8 +77,7 @@ public final class RemoteReader {
         return await(link.toOneMember(), level, query.encode(), timeout).value();
     }
 
-    private ReadResult<byte[]> await(
-            MemberLink.MemberQueries member, ReadLevel level, byte[] query, Duration timeout) {
+    private ReadResult<byte[]> await(MemberLink.MemberQueries member, ReadLevel level, byte[] query, Duration timeout) {
         if (isClosed) {
             throw CallFailures.refusal(Outcome.Reason.CLOSED, "the client is closed");
         }

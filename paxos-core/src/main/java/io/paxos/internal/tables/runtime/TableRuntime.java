@@ -78,11 +78,13 @@ public final class TableRuntime implements TableAccess {
                 name(), this::hasSwitched, () -> BackgroundJobs.JobInputs.of(replica.changeVersion(), replica.usage()));
         this.queues = new RunningQueues(this);
         RunningNode running = RunningServers.of(node);
-        long cluster = ByteBuffer.wrap(Sha256.of(running.gateway.cluster().toString().getBytes(UTF_8)))
+        long cluster = ByteBuffer.wrap(
+                        Sha256.of(running.gateway.cluster().toString().getBytes(UTF_8)))
                 .getLong();
         Supplier<TableSettings> settings = () -> new TableSettings(
                 cluster, running.usesNewFormats(), running.configuration().commandBytesMax(), sender.retentionMillis());
-        this.queries = new TableQueries(replica, reads, settings, UUID.randomUUID().getLeastSignificantBits());
+        this.queries =
+                new TableQueries(replica, reads, settings, UUID.randomUUID().getLeastSignificantBits());
         this.services = new TableServices(replica, queues, budget, settings);
         this.timer = new Thread(this::runTimer, "paxos-" + node.node() + "-tables-timer");
     }
@@ -112,7 +114,10 @@ public final class TableRuntime implements TableAccess {
     public void onApplied(Entry entry, byte[] result) {
         queries.onApplied(entry, result);
         // A client has no metrics of the quota, so the leader counts its refusals.
-        if (result.length == 1 && result[0] != 0 && UpdateBatchCodec.clusterOf(entry.command()).isPresent() && node.isLeader()) {
+        if (result.length == 1
+                && result[0] != 0
+                && UpdateBatchCodec.clusterOf(entry.command()).isPresent()
+                && node.isLeader()) {
             UpdateVerdict.Kind kind = UpdateVerdict.decode(result).getFirst().kind();
             budget.onRefusal(new CallEnd.Full(kind == UpdateVerdict.Kind.REQUESTS_FULL));
         }
@@ -244,7 +249,9 @@ public final class TableRuntime implements TableAccess {
     public NodeOrder workerOrder() {
         NodeId self = node.node();
         List<MemberStatus> others = node.status().membership().members().stream()
-                .filter(member -> member.reachable() && !member.isWitness() && !member.node().equals(self))
+                .filter(member -> member.reachable()
+                        && !member.isWitness()
+                        && !member.node().equals(self))
                 .toList();
         long before = others.stream()
                 .filter(member -> member.node().number() < self.number())

@@ -31,7 +31,11 @@ class BackgroundJobsTest {
                     "the switch of formats",
                     () -> RunningServers.of(cluster.node(1)).usesNewFormats());
             var replica = new TableReplica(1 << 30);
-            var jobs = new BackgroundJobs("n1", RunningServers.of(cluster.node(1))::usesNewFormats, () -> BackgroundJobs.JobInputs.of(replica.changeVersion(), replica.usage()), 1);
+            var jobs = new BackgroundJobs(
+                    "n1",
+                    RunningServers.of(cluster.node(1))::usesNewFormats,
+                    () -> BackgroundJobs.JobInputs.of(replica.changeVersion(), replica.usage()),
+                    1);
             var lasting = new AtomicInteger();
             var passing = new AtomicInteger();
             try {

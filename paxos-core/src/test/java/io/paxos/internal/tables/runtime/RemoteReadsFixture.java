@@ -33,7 +33,8 @@ final class RemoteReadsFixture implements RemoteRows.QueryPort {
     private long slot;
 
     static byte[] key(int number) {
-        return RowKeys.concat(PREFIX, ByteBuffer.allocate(Integer.BYTES).putInt(number).array());
+        return RowKeys.concat(
+                PREFIX, ByteBuffer.allocate(Integer.BYTES).putInt(number).array());
     }
 
     void put(int number, byte @Nullable [] value) {

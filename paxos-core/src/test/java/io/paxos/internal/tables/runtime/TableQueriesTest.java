@@ -138,22 +138,28 @@ class TableQueriesTest {
     @Test
     void theChangesAreTheCommittedWritesOfTheSelectedKeys() {
         member.put(1, new byte[] {1});
-        long start = ChangesAnswer.decode(changesAfter(TableQuery.ReadChanges.BEGINS, key(1))).next();
+        long start = ChangesAnswer.decode(changesAfter(TableQuery.ReadChanges.BEGINS, key(1)))
+                .next();
         member.putAndLose(1, new byte[] {2});
         member.put(2, new byte[] {3});
         member.put(1, null);
 
         ChangesAnswer answer = ChangesAnswer.decode(changesAfter(start, key(1)));
 
-        assertEquals(List.of(4L), answer.changes().stream().map(ChangesAnswer.RowChange::slot).toList());
+        assertEquals(
+                List.of(4L),
+                answer.changes().stream().map(ChangesAnswer.RowChange::slot).toList());
         assertNull(answer.changes().getFirst().write().value());
-        assertEquals(List.of(), ChangesAnswer.decode(changesAfter(answer.next(), key(1))).changes());
+        assertEquals(
+                List.of(),
+                ChangesAnswer.decode(changesAfter(answer.next(), key(1))).changes());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"restore", "idle", "overflow"})
     void aGapInTheChangesIsReported(String cause) {
-        long start = ChangesAnswer.decode(changesAfter(TableQuery.ReadChanges.BEGINS, key(1))).next();
+        long start = ChangesAnswer.decode(changesAfter(TableQuery.ReadChanges.BEGINS, key(1)))
+                .next();
         switch (cause) {
             case "restore" -> member.queries.onRestored();
             case "idle" -> member.queries.expire(RecentChanges.IDLE_MILLIS_MAX + 1);

@@ -84,7 +84,10 @@ class RowTurnsTest {
         }
         loseAgain(2, 0);
         assertTrue(replica.hasTurn(2));
-        assertEquals(replica.digest(), SampleBatches.restored(SampleBatches.snapshotOf(replica), 1 << 30).digest());
+        assertEquals(
+                replica.digest(),
+                SampleBatches.restored(SampleBatches.snapshotOf(replica), 1 << 30)
+                        .digest());
 
         long now = 0;
         while (!retryCommits(2, now)) {

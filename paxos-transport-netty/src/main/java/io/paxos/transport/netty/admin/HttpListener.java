@@ -59,7 +59,8 @@ final class HttpListener implements AutoCloseable {
                     protected void initChannel(SocketChannel channel) {
                         admit(channel);
                         tls.addTo(channel.pipeline());
-                        AdminRequestDecoder decoder = AdminRequestDecoder.addTo(channel.pipeline(), hosts, routes::acceptsLargeBody);
+                        AdminRequestDecoder decoder =
+                                AdminRequestDecoder.addTo(channel.pipeline(), hosts, routes::acceptsLargeBody);
                         channel.pipeline().addLast(new HttpConnection(channel, decoder, routes));
                     }
                 })

@@ -400,7 +400,12 @@ final class SocketClient implements PaxosClient, ClusterLink {
     }
 
     private CompletableFuture<ReadResult<byte[]>> enqueueRead(
-            CallTarget log, InFlightLimiter limiter, ReadLevel level, byte[] query, long deadlineMillis, @Nullable NodeAffinity series) {
+            CallTarget log,
+            InFlightLimiter limiter,
+            ReadLevel level,
+            byte[] query,
+            long deadlineMillis,
+            @Nullable NodeAffinity series) {
         CompletableFuture<ReadResult<byte[]>> future = new CompletableFuture<>();
         if (!loop.tryHoldQuery(query.length, future)) {
             limiter.releaseRead();

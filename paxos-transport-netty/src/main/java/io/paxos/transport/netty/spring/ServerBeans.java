@@ -159,7 +159,10 @@ final class ServerBeans {
     @ConditionalOnBean(StateMachine.class)
     @Nullable
     Tables paxosTables(
-            ObjectProvider<StateMachine> machines, ObjectProvider<PaxosServer> server, ObjectProvider<PaxosClient> clients, ListableBeanFactory all) {
+            ObjectProvider<StateMachine> machines,
+            ObjectProvider<PaxosServer> server,
+            ObjectProvider<PaxosClient> clients,
+            ListableBeanFactory all) {
         if (!(machines.getIfUnique() instanceof TableMachine machine)) {
             PaxosClient client = ClientAutoConfiguration.isConfigured(properties) ? clients.getIfUnique() : null;
             return client == null ? null : Tables.on(client);

@@ -367,9 +367,13 @@ class SpringLifecycleTest extends SpringFixture {
     @Test
     void remoteAddressesGiveTablesWhoseWorkersEndBeforeTheBeansThatTheyUse() throws IOException {
         try (var cluster = TestCluster.of(1, TableMachine::new);
-                var endpoint = NettyClientEndpoint.on("127.0.0.1", 0).gateway(cluster.node(1).clients()).start()) {
+                var endpoint = NettyClientEndpoint.on("127.0.0.1", 0)
+                        .gateway(cluster.node(1).clients())
+                        .start()) {
             properties.clear();
-            properties.put("paxos.remote.addresses", "127.0.0.1:" + endpoint.localAddress().getPort());
+            properties.put(
+                    "paxos.remote.addresses",
+                    "127.0.0.1:" + endpoint.localAddress().getPort());
             start(RemoteMailer.class);
             RemoteMailer mailer = context.getBean(RemoteMailer.class);
             context.getBean(Tables.class).withTimeout(TIMEOUT).update(rows -> rows.enqueue(Mailer.MAILS, "a"));
