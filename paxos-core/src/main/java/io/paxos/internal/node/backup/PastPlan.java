@@ -112,7 +112,7 @@ public final class PastPlan {
                 saved.copyStateTo(copy);
                 times.readTables(saved);
                 if (saved.meta().stateSlot() < start.slot()) { // The state includes log of its file.
-                    saved.copyLog(1, start.slot(), target, unused -> {});
+                    saved.copyLog(1, start.slot(), target, _ -> {});
                 }
             }
             sources.copyLog(new Span(start.slot() + 1, slot), target, observer);

@@ -62,7 +62,7 @@ public record ChangesAnswer(long next, List<RowChange> changes) {
         });
     }
 
-    /** @throws IllegalArgumentException if the bytes are no such answer */
+    /** Decodes an answer, or throws an {@link IllegalArgumentException}. */
     public static ChangesAnswer decode(byte[] answer) {
         return QueryFields.decode(
                 answer,

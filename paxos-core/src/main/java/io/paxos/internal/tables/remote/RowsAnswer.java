@@ -19,7 +19,7 @@ public record RowsAnswer(TableSettings settings, long version, List<KeySpan> cov
     /** An answer takes no further row after this size, because the member applies no command meanwhile. */
     static final int BYTES_MAX = 64 << 10;
 
-    /** @param version that of the update which has written the row */
+    /** A row, with the version of the update that has written it. */
     public record VersionedRow(StoredRow row, long version) {}
 
     /** Reads the ranges of a query. Each entry of an index brings its row, which saves a round trip. */
@@ -82,7 +82,7 @@ public record RowsAnswer(TableSettings settings, long version, List<KeySpan> cov
         });
     }
 
-    /** @throws IllegalArgumentException if the bytes are no such answer */
+    /** Decodes an answer, or throws an {@link IllegalArgumentException}. */
     public static RowsAnswer decode(byte[] answer) {
         return QueryFields.decode(
                 answer,

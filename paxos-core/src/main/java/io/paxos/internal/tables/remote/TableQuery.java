@@ -87,7 +87,7 @@ public sealed interface TableQuery {
         });
     }
 
-    /** @throws IllegalArgumentException if the bytes are no such query */
+    /** Decodes a query, or throws an {@link IllegalArgumentException}. */
     static TableQuery decode(byte[] query) {
         return QueryFields.decode(query, in -> {
             checkArgument(in.getShort() == MAGIC, "tables answer only their own queries; use Tables.on(client)");

@@ -37,7 +37,7 @@ public record UsageAnswer(TableSettings settings, TableUsage usage, long changeV
         });
     }
 
-    /** @throws IllegalArgumentException if the bytes are no such answer */
+    /** Decodes an answer, or throws an {@link IllegalArgumentException}. */
     public static UsageAnswer decode(byte[] answer) {
         return QueryFields.decode(
                 answer,

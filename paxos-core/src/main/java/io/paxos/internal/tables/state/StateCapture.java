@@ -14,7 +14,7 @@ public final class StateCapture implements StateView {
     /** Receives rows until it returns false. */
     @FunctionalInterface
     public interface RowVisitor {
-        /** @param version that of the update which has written the row */
+        /** Takes a row, and the version of the update that has written it. */
         boolean visit(StoredRow row, long version);
     }
 
@@ -80,7 +80,7 @@ public final class StateCapture implements StateView {
         BiPredicate<byte[], byte[]> step = (key, stored) ->
                 visitor.visit(new StoredRow(key, RowStore.valueOf(stored)), RowStore.versionOf(stored));
         if (!isDescending) {
-            return span.isEmpty() || view.visitRange(span.from(), span.to(), step::test);
+            return span.isEmpty() || view.visitRange(span.from(), span.to(), step);
         }
         Map.Entry<byte[], byte[]> entry = view.lower(span.to());
         while (entry != null && span.contains(entry.getKey())) {
