@@ -57,7 +57,8 @@ final class AdminRequestDecoder extends MessageToMessageDecoder<HttpObject> {
      * @param hosts accepts the hosts that a request may name, each with an optional port
      * @param acceptsLargeBody gets the path and the authorization
      */
-    static AdminRequestDecoder addTo(ChannelPipeline pipeline, Predicate<String> hosts, BiPredicate<String, String> acceptsLargeBody) {
+    static AdminRequestDecoder addTo(
+            ChannelPipeline pipeline, Predicate<String> hosts, BiPredicate<String, String> acceptsLargeBody) {
         var decoder = new AdminRequestDecoder(hosts, acceptsLargeBody);
         pipeline.addLast(new HttpRequestDecoder(HEAD_BYTES_MAX, HEAD_BYTES_MAX, BODY_BYTES_MAX), decoder);
         return decoder;
@@ -101,8 +102,11 @@ final class AdminRequestDecoder extends MessageToMessageDecoder<HttpObject> {
             body.writeBytes(ByteBufUtil.getBytes(content.content()));
         }
         long bytes = Math.max(body.size(), HttpUtil.getContentLength(request, 0L));
-        if (bytes > LARGE_BODY_BYTES_MAX || (bytes > BODY_BYTES_MAX && !acceptsLargeBody.test(pathOf(request), authorizationOf(request)))) {
+        if (bytes > BODY_BYTES_MAX && !acceptsLargeBody.test(pathOf(request), authorizationOf(request))) {
             return HttpReply.text("413 Content Too Large", "the body exceeds 16 KiB");
+        }
+        if (bytes > LARGE_BODY_BYTES_MAX) {
+            return HttpReply.text("413 Content Too Large", "the body exceeds 2 MiB");
         }
         return part instanceof LastHttpContent ? toAdminRequest(request) : null;
     }

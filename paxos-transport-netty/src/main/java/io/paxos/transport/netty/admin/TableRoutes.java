@@ -78,14 +78,18 @@ final class TableRoutes {
             case Outcome.Done done -> {
                 boolean hasCommitted = done.result().length > 0 && done.result()[0] == 0;
                 long slot = done.position().slot();
-                AUDIT.info("the update of {} has {} slot {}", client, hasCommitted ? "committed in" : "no effect in", slot);
+                String effect = hasCommitted ? "has committed" : "has had no effect";
+                AUDIT.info("the update of {} {} in slot {}", client, effect, slot);
                 yield replyOf(slot, done.result());
             }
             case Outcome.Refused refused -> {
                 AUDIT.info("the update of {} was refused: {}", client, refused.detail());
                 yield HttpReply.unavailable("TRYAGAIN " + refused.detail());
             }
-            default -> HttpReply.text("504 Gateway Timeout", "UNKNOWN the log has not answered in time");
+            default -> {
+                AUDIT.info("the update of {} has an unknown outcome", client);
+                yield HttpReply.text("504 Gateway Timeout", "UNKNOWN the log has not answered in time");
+            }
         });
     }
 
