@@ -36,8 +36,9 @@ final class AdminLink implements MemberLink {
     @Override
     public MemberQueries toOneMember() {
         return (level, query, _) -> {
+            String verb = level.equals(ReadLevel.LOCAL) ? "LOCAL" : "LINEARIZABLE";
             try {
-                AdminClient.AdminReply reply = post(level.equals(ReadLevel.LOCAL) ? "LOCAL" : "LINEARIZABLE", query, "");
+                AdminClient.AdminReply reply = post(verb, query, "");
                 return reply.isSuccess()
                         ? CompletableFuture.completedFuture(resultOf(reply))
                         : CompletableFuture.failedFuture(CallFailures.of(failureOf(reply)));
@@ -83,7 +84,8 @@ final class AdminLink implements MemberLink {
             case "TRYAGAIN" -> new Outcome.Refused(Outcome.Reason.NO_LEADER, detail);
             case "NOPERM" -> new Outcome.Refused(Outcome.Reason.INVALID, "rows need the admin secret: " + detail);
             case "ERR" -> new Outcome.Refused(Outcome.Reason.INVALID, detail);
-            default -> new Outcome.Refused(Outcome.Reason.INVALID, "the node serves no tables; it needs library 0.7.0");
+            default ->
+                new Outcome.Refused(Outcome.Reason.INVALID, detail + "; the node needs library 0.7.0 or later");
         };
     }
 }

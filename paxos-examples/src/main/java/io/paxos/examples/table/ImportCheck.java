@@ -10,13 +10,18 @@ import io.paxos.internal.tables.catalog.IndexedRows;
 import io.paxos.internal.tables.catalog.StoredIndex;
 import io.paxos.internal.tables.state.KeySpan;
 import io.paxos.internal.tables.state.StoredRow;
+import io.paxos.internal.tables.state.UpdateRecord.Write;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +29,17 @@ import org.jspecify.annotations.Nullable;
  * names its line. It keeps only a hash of each key and of each unique value.
  */
 final class ImportCheck {
-    private static final int PAGE_ROWS = 400;
+    /** The rows of one update. The members apply no other command meanwhile. */
+    static final int PAGE_ROWS = 400;
 
     private final RowSpool spool;
     private final Map<Long, Integer> lineByHash = new HashMap<>();
 
     /** The lines that take a unique value from another row of the import, so that they must follow it. */
     final BitSet late = new BitSet();
+
+    /** For each late line, the lines of the rows that hold its unique values. */
+    private final SortedMap<Integer, List<Integer>> holders = new TreeMap<>();
 
     ImportCheck(RowSpool spool) {
         this.spool = spool;
@@ -51,7 +60,9 @@ final class ImportCheck {
                     break;
                 }
                 if (described == null) {
-                    add(table, new RowSpool.NumberedRow(lines.number(), new RowLines(table).parse(json, checksSchema)));
+                    var rows = new RowLines(table);
+                    Write row = rows.parse(json, checksSchema);
+                    add(table, new RowSpool.NumberedRow(lines.number(), row, rows.parseCondition(json)));
                     progress.add(1);
                 }
             }
@@ -71,8 +82,8 @@ final class ImportCheck {
         uniqueSpansOf(table, each).forEach((index, span) -> {
             Integer sameValues = lineByHash.put(hashOf(span.from()), each.line());
             if (sameValues != null) {
-                throw new IllegalArgumentException(
-                        "line " + sameValues + " has the same values in " + table.catalog().describe(index.definition()));
+                String described = table.catalog().describe(index.definition());
+                throw new IllegalArgumentException("line " + sameValues + " has the same values in " + described);
             }
         });
         spool.add(each);
@@ -99,6 +110,20 @@ final class ImportCheck {
                     .forEach((index, span) -> compare(table, each, index, state.scan(span, false).next())));
             progress.add(page.size());
         });
+        requireHoldersFirst();
+    }
+
+    /** A row must give up its unique value in the update that takes it, or in an earlier one. */
+    private void requireHoldersFirst() {
+        int[] lines = late.stream().toArray();
+        holders.forEach((line, others) -> {
+            int page = Arrays.binarySearch(lines, line) / PAGE_ROWS;
+            for (int other : others) {
+                if (Arrays.binarySearch(lines, other) / PAGE_ROWS > page) {
+                    throw refusal(line, "it takes a unique value from line " + other + "; move that line before it");
+                }
+            }
+        });
     }
 
     private void compare(KnownTable table, RowSpool.NumberedRow each, StoredIndex index, @Nullable StoredRow entry) {
@@ -106,12 +131,14 @@ final class ImportCheck {
         if (Arrays.equals(holder, each.row().key())) {
             return;
         }
-        if (!lineByHash.containsKey(hashOf(holder))) {
+        Integer holderLine = lineByHash.get(hashOf(holder));
+        if (holderLine == null) {
             throw refusal(
                     each.line(),
                     table.describe(holder) + " has the same values in " + table.catalog().describe(index.definition()));
         }
         late.set(each.line());
+        holders.computeIfAbsent(each.line(), _ -> new ArrayList<>()).add(holderLine);
     }
 
     private static IllegalArgumentException refusal(int line, String reason) {

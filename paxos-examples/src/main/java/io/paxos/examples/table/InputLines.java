@@ -2,6 +2,7 @@
 package io.paxos.examples.table;
 
 import static io.paxos.internal.base.Checks.checkArgument;
+import static io.paxos.internal.base.Checks.checkIo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.paxos.internal.base.PlainText;
@@ -13,6 +14,8 @@ import java.io.Reader;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,11 @@ final class InputLines {
         this.reader = new InputStreamReader(
                 in,
                 charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(MALFORMED));
+    }
+
+    static InputStream open(Path path) throws IOException {
+        checkIo(Files.isReadable(path) && !Files.isDirectory(path), path + " is no readable file");
+        return Files.newInputStream(path);
     }
 
     /** Returns the number of the last line that {@link #next} has begun. */

@@ -6,7 +6,6 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.Subcommand;
 import io.paxos.examples.kv.Main.OperatorException;
-import io.paxos.internal.base.PlainText;
 import io.paxos.internal.base.TextTable;
 import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.catalog.FieldForm;
@@ -56,7 +55,8 @@ final class QueueCommand extends Subcommand {
 
         @Override
         public Integer call() throws IOException, OperatorException {
-            return source.run(err(), tables -> RowOutput.print(TextTable.align(tables.read(ListQueues::count), i -> i > 0)));
+            return source.run(
+                    err(), tables -> RowOutput.print(TextTable.align(tables.read(ListQueues::count), i -> i > 0)));
         }
 
         private static List<List<String>> count(StateView state) {
@@ -64,7 +64,7 @@ final class QueueCommand extends Subcommand {
             rows.add(List.of("QUEUE", "DUE", "LATER", "RUNNING", "FAILED"));
             for (String name : QueueCounts.namesIn(state, Integer.MAX_VALUE)) {
                 QueueCounts counts = QueueCounts.of(state, new QueueKeys(name), QueueRunner.dayMicros(), (_, _) -> {});
-                rows.add(Stream.of(PlainText.oneLine(name), counts.due(), counts.later(), counts.running(), counts.failed())
+                rows.add(Stream.of(name, counts.due(), counts.later(), counts.running(), counts.failed())
                         .map(Object::toString)
                         .toList());
             }

@@ -11,6 +11,7 @@ import io.paxos.internal.tables.state.StoredRow;
 import io.paxos.internal.tables.state.UpdateRecord.Write;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,15 +27,19 @@ import org.jspecify.annotations.Nullable;
  *   {"key":7,"value":null}                    a deletion
  *   {"key":7,"text":"tea"}                    a value of a codec, in UTF-8
  *   {"key":7,"bytes":"AAE="}                  any other value
+ *   {"key":7,"value":1,"if":{"value":2}}      applies only to a row with this present value
  *   {"keyType":"long","catalog":"AQ..."}      the schema
  * </pre>
  */
 record RowLines(KnownTable table) {
+    static final String ABSENT = "\"value\":null";
+
     private static final String MARK = "\n";
-    private static final Set<String> FIELDS = Set.of("key", "value", "format", "text", "bytes");
+    private static final Set<String> FIELDS = Set.of("value", "format", "text", "bytes");
+    private static final String EXPECTED_FIELDS = "expected one object with \"key\" and \"value\" on each line";
 
     String format(StoredRow row) {
-        return "{\"key\":" + table.keys().format(row.key()) + "," + formatContent(row.value(), table.catalog().row()) + "}";
+        return "{\"key\":" + table.keys().format(row.key()) + "," + contentOf(row.value()) + "}";
     }
 
     /** Returns the fields of a line that hold the value. */
@@ -70,7 +75,7 @@ record RowLines(KnownTable table) {
         }
     }
 
-    static boolean isMarked(byte[] value) {
+    private static boolean isMarked(byte[] value) {
         return value.length > 0 && value[value.length - 1] == MARK.charAt(0);
     }
 
@@ -80,31 +85,67 @@ record RowLines(KnownTable table) {
 
     /** @throws IllegalArgumentException if the line is no row of this table */
     Write parse(JsonSlice line, boolean checksSchema) {
-        Map<String, JsonSlice> fields = line.isObject() ? line.distinctMembers() : Map.of();
-        JsonSlice key = fields.get("key");
-        JsonSlice format = fields.get("format");
-        if (key == null || !FIELDS.containsAll(fields.keySet()) || fields.size() != (format == null ? 2 : 3)) {
-            throw new IllegalArgumentException("expected one object with \"key\" and \"value\" on each line");
+        Map<String, JsonSlice> fields = new HashMap<>(line.isObject() ? line.distinctMembers() : Map.of());
+        fields.remove("if");
+        JsonSlice key = fields.remove("key");
+        if (key == null) {
+            throw new IllegalArgumentException(EXPECTED_FIELDS);
         }
-        checkArgument(format == null || format.content().equals("2"), "\"format\" can only be 2");
-        byte[] rowKey = table.keyWith(table.keys().parse(key, checksSchema ? table.catalog().keyConstants() : List.of()));
-        JsonSlice json = fields.get("value");
-        if (json != null) {
-            return json.isNull() ? new Write(rowKey, null) : rowOf(rowKey, json, format != null, checksSchema);
+        List<String> constants = checksSchema ? table.catalog().keyConstants() : List.of();
+        byte[] rowKey = table.keyWith(table.keys().parse(key, constants));
+        byte[] value = parseContent(fields, checksSchema);
+        if (value != null) {
+            table.requireStorable(rowKey, value);
         }
-        checkArgument(!checksSchema || !table.hasSchema(), "the table holds JSON, so the line needs a \"value\"");
-        JsonSlice content = fields.getOrDefault("text", fields.get("bytes"));
-        checkArgument(content != null && content.isText(), "\"text\" and \"bytes\" need quotation marks");
-        byte[] text = Objects.requireNonNull(content).content().getBytes(UTF_8);
-        byte[] value = fields.containsKey("text") ? text : Base64.getDecoder().decode(text);
-        table.requireStorable(rowKey, value);
         return new Write(rowKey, value);
     }
 
+    /** Returns the {@link #contentOf content} that the line expects in its row, or an empty text for any. */
+    String parseCondition(JsonSlice line) {
+        JsonSlice condition = line.members().get("if");
+        if (condition == null) {
+            return "";
+        }
+        checkArgument(condition.isObject(), "\"if\" must be an object with a \"value\"");
+        return contentOf(parseContent(condition.distinctMembers(), false));
+    }
+
+    /** Returns the fields of a line that hold this value, or the absence of a row. */
+    String contentOf(byte @Nullable [] value) {
+        return value == null ? ABSENT : formatContent(value, table.catalog().row());
+    }
+
+    private byte @Nullable [] parseContent(Map<String, JsonSlice> fields, boolean checksSchema) {
+        JsonSlice format = fields.get("format");
+        checkArgument(FIELDS.containsAll(fields.keySet()) && fields.size() == (format == null ? 1 : 2), EXPECTED_FIELDS);
+        checkArgument(format == null || format.content().equals("2"), "\"format\" can only be 2");
+        JsonSlice json = fields.get("value");
+        if (json != null) {
+            return json.isNull()
+                    ? null
+                    : withMark(RowText.store(json, table.catalog().row(), checksSchema), format != null);
+        }
+        checkArgument(!checksSchema || !table.hasSchema(), "the table holds JSON, so the line needs a \"value\"");
+        JsonSlice content = fields.getOrDefault("text", fields.get("bytes"));
+        if (content == null || !content.isText()) {
+            throw new IllegalArgumentException("\"text\" and \"bytes\" need quotation marks");
+        }
+        try {
+            byte[] text = content.content().getBytes(UTF_8);
+            return fields.containsKey("text") ? text : Base64.getDecoder().decode(text);
+        } catch (IllegalArgumentException malformed) {
+            throw new IllegalArgumentException("\"bytes\" must be in Base64", malformed);
+        }
+    }
+
     /** @throws IllegalArgumentException if the value does not fit the table */
-    Write rowOf(byte[] key, JsonSlice json, boolean isMarked, boolean checksSchema) {
+    Write rowOf(byte[] key, JsonSlice json, byte @Nullable [] present) {
         checkArgument(!json.isNull(), "a row cannot be null");
-        byte[] value = withMark(RowText.store(json, table.catalog().row(), checksSchema), isMarked);
+        FieldForm form = table.catalog().row();
+        byte[] value = withMark(RowText.store(json, form, true), present == null || isMarked(present));
+        if (present != null && findJson(present, form) != null) {
+            RowText.requireWhole(JsonSlice.of(value), JsonSlice.of(present), table.catalog());
+        }
         table.requireStorable(key, value);
         return new Write(key, value);
     }

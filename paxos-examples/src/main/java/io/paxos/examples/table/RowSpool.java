@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.table;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.paxos.internal.tables.state.UpdateRecord.Write;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -19,7 +21,8 @@ import java.util.function.Predicate;
 
 /** The checked rows of an import, in a temporary file that only this user can read. Write all, and then read them. */
 final class RowSpool implements Closeable {
-    record NumberedRow(int line, Write row) {}
+    /** @param condition as {@link RowLines#parseCondition} returns it */
+    record NumberedRow(int line, Write row, String condition) {}
 
     private final FileChannel file;
     private final DataOutputStream out;
@@ -45,6 +48,9 @@ final class RowSpool implements Closeable {
         out.write(each.row.key());
         out.writeInt(value == null ? -1 : value.length);
         out.write(value == null ? new byte[0] : value);
+        byte[] condition = each.condition.getBytes(UTF_8);
+        out.writeInt(condition.length);
+        out.write(condition);
         count++;
     }
 
@@ -58,7 +64,8 @@ final class RowSpool implements Closeable {
             int line = in.readInt();
             byte[] key = in.readNBytes(in.readInt());
             int length = in.readInt();
-            var each = new NumberedRow(line, new Write(key, length < 0 ? null : in.readNBytes(length)));
+            var row = new Write(key, length < 0 ? null : in.readNBytes(length));
+            var each = new NumberedRow(line, row, new String(in.readNBytes(in.readInt()), UTF_8));
             if (isSelected.test(each)) {
                 page.add(each);
             }

@@ -6,10 +6,12 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import io.paxos.internal.json.JsonSlice;
 import io.paxos.internal.json.ScalarTexts;
 import io.paxos.internal.json.TypeOutline;
+import io.paxos.internal.tables.catalog.Catalog;
 import io.paxos.internal.tables.catalog.FieldForm;
 import io.paxos.internal.tables.catalog.StoredField;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -45,6 +47,37 @@ final class RowText {
     /** @throws IllegalArgumentException if the value does not fit the schema. The message names the field */
     static String store(JsonSlice shown, FieldForm row, boolean checksSchema) {
         return new RowText(checksSchema ? Direction.TO_STORED : Direction.TO_STORED_UNCHECKED).translate(shown, row);
+    }
+
+    /** Refuses a part of a row, because its missing fields would be lost. Both rows are in their stored form. */
+    static void requireWhole(JsonSlice next, JsonSlice present, Catalog catalog) {
+        FieldForm row = catalog.row();
+        if (!next.isObject() || !present.isObject() || !kindOf(next, row).equals(kindOf(present, row))) {
+            return;
+        }
+        Set<String> given = next.members().keySet().stream().map(RowText::baseOf).collect(Collectors.toSet());
+        List<String> missing = present.members().keySet().stream()
+                .map(RowText::baseOf)
+                .filter(name -> !given.contains(name) && !catalog.retired().contains(name))
+                .flatMap(name -> row.fieldNamed(name).stream())
+                .map(RowText::shownName)
+                .toList();
+        checkArgument(missing.isEmpty(), "put replaces the whole row, but the value lacks the fields " + missing);
+    }
+
+    private static List<String> kindOf(JsonSlice object, FieldForm form) {
+        return object.members().entrySet().stream()
+                .filter(member -> namesKind(member.getKey(), member.getValue(), form))
+                .map(member -> member.getValue().content())
+                .toList();
+    }
+
+    private static boolean namesKind(String name, JsonSlice value, FieldForm object) {
+        return value.isText() && (name.equals(KIND_FIELD) || object.constants().contains(name));
+    }
+
+    private static String baseOf(String name) {
+        return CONVERTED.matcher(name).replaceFirst("$1");
     }
 
     private String translate(JsonSlice value, FieldForm row) {
@@ -109,8 +142,8 @@ final class RowText {
     }
 
     private void requireOutsideSchema(String name, JsonSlice value, FieldForm object, String path) {
-        boolean namesKind = value.isText() && (name.equals(KIND_FIELD) || object.constants().contains(name));
-        if (direction == Direction.TO_STORED && !namesKind && !object.types().getLast().endsWith(TypeOutline.ANY)) {
+        boolean isAllowed = namesKind(name, value, object) || object.types().getLast().endsWith(TypeOutline.ANY);
+        if (direction == Direction.TO_STORED && !isAllowed) {
             throw new IllegalArgumentException("the table has no field " + path + "; it has "
                     + object.fields().stream().map(RowText::shownName).toList());
         }

@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
             TableWriteCommands.DeleteRow.class,
             TableReadCommands.ExportRows.class,
             ImportCommand.class,
+            DiffCommand.class,
             QueueCommand.class
         },
         footer = {"", "Example:", "  paxos-kv table get orders 812 --server http://127.0.0.1:8001"})

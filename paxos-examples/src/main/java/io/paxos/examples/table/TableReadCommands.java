@@ -92,7 +92,7 @@ final class TableReadCommands {
         }
     }
 
-    @Command(name = "scan", sortOptions = false, description = "Prints some rows as JSON lines, in the order of their keys.")
+    @Command(name = "scan", sortOptions = false, description = "Prints some rows as JSON lines, ordered by key.")
     static final class ScanRows extends Subcommand implements Callable<Integer> {
         @Parameters(paramLabel = "TABLE", description = TableCommand.TABLE_HELP)
         private String name = "";
@@ -132,7 +132,7 @@ final class TableReadCommands {
         }
     }
 
-    @Command(name = "export", sortOptions = false, description = "Prints all rows of one consistent state as JSON lines.")
+    @Command(name = "export", sortOptions = false, description = "Prints all rows of one state as JSON lines.")
     static final class ExportRows extends Subcommand implements Callable<Integer> {
         @Parameters(paramLabel = "TABLE", description = TableCommand.TABLE_HELP)
         private String name = "";

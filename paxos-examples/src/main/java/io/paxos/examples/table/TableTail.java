@@ -92,8 +92,10 @@ public final class TableTail {
         while (!lines.isDone()) {
             ChangesAnswer answer = poll(tables, next, prefix);
             next = answer.next();
-            try (RemoteRows state = tables.open()) {
-                lines.print(answer.changes(), state, _ -> TIME.format(Instant.now()));
+            if (!answer.changes().isEmpty()) {
+                try (RemoteRows state = tables.open()) {
+                    lines.print(answer.changes(), state, _ -> TIME.format(Instant.now()));
+                }
             }
             lines.flush();
             TimeUnit.MILLISECONDS.sleep(answer.changes().isEmpty() ? POLL_MILLIS : 1);

@@ -62,7 +62,7 @@ final class TableWriteCommands {
     @Command(
             name = "put",
             sortOptions = false,
-            description = "Inserts or replaces a row. It checks the value against the schema, and maintains the indexes.")
+            description = "Inserts or replaces a row. It checks the schema, and maintains the indexes.")
     static final class PutRow extends RowWrite {
         @Parameters(
                 index = "2",
@@ -98,8 +98,7 @@ final class TableWriteCommands {
                     table.hasSchema(),
                     "no schema can check the value, because the table has a codec of the application, or has had no"
                             + " write since its upgrade; use 'table import'");
-            boolean isMarked = present == null || RowLines.isMarked(present);
-            return new RowLines(table).rowOf(rowKey, JsonTexts.parse(value), isMarked, true);
+            return new RowLines(table).rowOf(rowKey, JsonTexts.parse(value), present);
         }
     }
 
