@@ -117,7 +117,8 @@ record RowLines(KnownTable table) {
 
     private byte @Nullable [] parseContent(Map<String, JsonSlice> fields, boolean checksSchema) {
         JsonSlice format = fields.get("format");
-        checkArgument(FIELDS.containsAll(fields.keySet()) && fields.size() == (format == null ? 1 : 2), EXPECTED_FIELDS);
+        checkArgument(
+                FIELDS.containsAll(fields.keySet()) && fields.size() == (format == null ? 1 : 2), EXPECTED_FIELDS);
         checkArgument(format == null || format.content().equals("2"), "\"format\" can only be 2");
         JsonSlice json = fields.get("value");
         if (json != null) {

@@ -50,7 +50,8 @@ class TableToolPageTest {
                 expected.putAll(put(tables, id, id + 1, "PAID"));
             }
 
-            shell.run("set -e; paxos-kv() { java -XX:TieredStopAtLevel=1 " + Main.class.getName() + " \"$@\"; }");
+            String java = "java -XX:TieredStopAtLevel=1 -Dlogback.configurationFile=logback.xml ";
+            shell.run("set -e; paxos-kv() { " + java + Main.class.getName() + " \"$@\"; }");
             shell.run(blocks.get(0).replace("http://127.0.0.1:8001", node.url())
                     .replace("data/n1", node.directory().toString()));
             shell.run(blocks.get(1));

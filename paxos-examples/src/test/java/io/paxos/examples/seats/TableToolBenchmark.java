@@ -58,7 +58,8 @@ final class TableToolBenchmark {
         Tables tables = TablesBenchmark.start(home, TableMachine::new, nodes).getFirst().tables();
         try (AdminServer admin = AdminServer.on("127.0.0.1", 0).server(nodes.getFirst()).secret(SECRET).start()) {
             int port = admin.localAddress().getPort();
-            new TableToolBenchmark(home, tables.withTimeout(Duration.ofMinutes(1)), port, Integer.parseInt(arguments[2]))
+            int rows = Integer.parseInt(arguments[2]);
+            new TableToolBenchmark(home, tables.withTimeout(Duration.ofMinutes(1)), port, rows)
                     .run(Integer.parseInt(arguments[1]));
         } finally {
             nodes.forEach(PaxosNode::close);
@@ -137,7 +138,8 @@ final class TableToolBenchmark {
     private ProcessBuilder tool(String heap, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = new ArrayList<>(
-                List.of(java, heap, "-cp", System.getProperty("java.class.path"), Main.class.getName(), "table"));
+                List.of(java, heap, "-Dlogback.configurationFile=logback.xml"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName(), "table"));
         command.addAll(List.of(arguments));
         command.add("--server=http://127.0.0.1:" + port);
         var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);

@@ -91,7 +91,18 @@ public final class ToolCluster implements AutoCloseable {
     static CommandRun tool(String words, String... more) {
         PrintStream original = System.out;
         var rows = new ByteArrayOutputStream();
-        System.setOut(new PrintStream(rows, false, StandardCharsets.US_ASCII));
+        Thread caller = Thread.currentThread();
+        System.setOut(new PrintStream(original, false, StandardCharsets.US_ASCII) {
+            /** The log lines of the node's threads are no output of the command. */
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                if (caller.equals(Thread.currentThread())) {
+                    rows.write(bytes, offset, length);
+                } else {
+                    original.write(bytes, offset, length);
+                }
+            }
+        });
         try {
             CommandRun run = CommandRun.of(Stream.concat(Stream.of(words.split(" ", -1)), Stream.of(more))
                     .toArray(String[]::new));
