@@ -55,7 +55,8 @@ class AdminPathsTest {
             Map.entry("/release", Verdict.NEEDS_SECRET),
             Map.entry("/snapshot", Verdict.NEEDS_SECRET),
             Map.entry("/failed-command", Verdict.NEEDS_SECRET),
-            Map.entry("/skip", Verdict.NEEDS_SECRET));
+            Map.entry("/skip", Verdict.NEEDS_SECRET),
+            Map.entry("/tables", Verdict.NEEDS_SECRET));
 
     private static StateMachine quotingMachine() {
         return entry -> {
