@@ -41,6 +41,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Copies and restores the directory of one log. Implements {@code Backup}. */
 public final class DirectoryBackups {
@@ -49,10 +50,10 @@ public final class DirectoryBackups {
     /**
      * Writes a backup to a file.
      *
-     * @param epochMicros the date of the backup
+     * @param epochMicros gives the date of the backup
      */
     public static BackupInfo copy(
-            Path nodeDirectory, Path target, BackupListener listener, long epochMicros, BackupOption... options)
+            Path nodeDirectory, Path target, BackupListener listener, LongSupplier epochMicros, BackupOption... options)
             throws IOException {
         return infoOf(writerOf(nodeDirectory, listener, epochMicros, options)
                 .writeToFile(PathCheck.locate(nodeDirectory), target));
@@ -61,14 +62,14 @@ public final class DirectoryBackups {
     public static BackupInfo copy(
             Path nodeDirectory, OutputStream target, BackupListener listener, BackupOption... options)
             throws IOException {
-        return infoOf(writerOf(nodeDirectory, listener, WallClock.epochMicros(), options)
+        return infoOf(writerOf(nodeDirectory, listener, WallClock::epochMicros, options)
                 .writeToStream(target));
     }
 
     /** Writes a backup with this machine's date to a file. */
     public static BackupInfo copy(Path nodeDirectory, Path target, BackupListener listener, BackupOption... options)
             throws IOException {
-        return copy(nodeDirectory, target, listener, WallClock.epochMicros(), options);
+        return copy(nodeDirectory, target, listener, WallClock::epochMicros, options);
     }
 
     /** Verifies every checksum of a backup, and returns its description. */
@@ -83,14 +84,14 @@ public final class DirectoryBackups {
     }
 
     private static BackupWriter writerOf(
-            Path nodeDirectory, BackupListener listener, long epochMicros, BackupOption... options) throws IOException {
+            Path nodeDirectory, BackupListener listener, LongSupplier epochMicros, BackupOption... options) throws IOException {
         checkIo(Files.isDirectory(PathCheck.resolve(nodeDirectory)), nodeDirectory + " is not a directory");
         requireOneLog(nodeDirectory, "Use PaxosHost.backup, or the command backup");
         return new BackupWriter(
                 new FileStorage(nodeDirectory),
                 new ListenerObserver(listener),
-                epochMicros / 1_000,
-                List.of(options).contains(BackupOption.ALLOW_STALE));
+                0,
+                List.of(options).contains(BackupOption.ALLOW_STALE)).datedBy(() -> epochMicros.getAsLong() / 1_000);
     }
 
     private static BackupInfo infoOf(SnapshotId written) {

@@ -43,7 +43,7 @@ public record NodeBackup(RunningNode node, CompletableFuture<ReadResult<@Nullabl
         String obstacle = takeSnapshot(slot);
         BackupInfo info;
         try {
-            info = DirectoryBackups.copy(node.configuration().directory(), file, listener, node.epochMicros());
+            info = DirectoryBackups.copy(node.configuration().directory(), file, listener, node::epochMicros);
         } catch (IOException failed) {
             throw obstacle.isEmpty() ? failed : new IOException(IoFailures.describe(failed) + obstacle, failed);
         }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,6 @@ public final class BackupWriter {
 
     private final Storage storage;
     private final BackupObserver observer;
-    private final long epochMillis;
     private final boolean allowsStale;
     private final List<Long> damagedSnapshots = new ArrayList<>();
 
@@ -60,6 +60,9 @@ public final class BackupWriter {
 
     private boolean isPlainLog;
 
+    /** The time of day in milliseconds. */
+    private LongSupplier clock;
+
     private interface CopyAttempt {
         SnapshotId run(BackupContent content, SnapshotMeta header) throws IOException;
     }
@@ -72,7 +75,7 @@ public final class BackupWriter {
     public BackupWriter(Storage storage, BackupObserver observer, long epochMillis, boolean allowsStale) {
         this.storage = storage;
         this.observer = observer;
-        this.epochMillis = epochMillis;
+        this.clock = () -> epochMillis;
         this.allowsStale = allowsStale;
     }
 
@@ -125,6 +128,15 @@ public final class BackupWriter {
         });
     }
 
+    /**
+     * Takes the date from this clock after the log is read. A restore to a time relies on the date: a backup of a
+     * running node must hold no command that was chosen after it.
+     */
+    public BackupWriter datedBy(LongSupplier epochMillis) {
+        clock = epochMillis;
+        return this;
+    }
+
     private SnapshotId copyNewest(@Nullable Path spoolDirectory, CopyAttempt attempt) throws IOException {
         requireState(SurvivingLog.ownerOf(storage), storage); // also throws if this is no node's directory
         var failures = new SourceFailures(storage, observer);
@@ -139,7 +151,7 @@ public final class BackupWriter {
                 }
                 SnapshotId id;
                 try {
-                    id = attempt.run(content, content.headerFor(SurvivingLog.ownerOf(storage), epochMillis));
+                    id = attempt.run(content, content.headerFor(SurvivingLog.ownerOf(storage), clock.getAsLong()));
                 } catch (SnapshotException failed) {
                     skipIfDamaged(content.snapshotSlot(), failed);
                     continue;
@@ -261,7 +273,7 @@ public final class BackupWriter {
                             + "; take one with --server or PaxosNode.snapshot()" + DIRECT_RESTORE);
         }
         long lacking = damagedSnapshots.stream().reduce(wantedSlot, Math::max) - last;
-        String end = " after slot " + last + content.describeAge(epochMillis);
+        String end = " after slot " + last + content.describeAge(clock.getAsLong());
         if (isDamageCertain && content.isEndUnknown() && (lacking <= 0 || content.endsAtVote())) {
             return warnOrRefuse("the backup may lack slots" + end + ", because the end of the log is lost: "
                     + content.damage().get(0));
