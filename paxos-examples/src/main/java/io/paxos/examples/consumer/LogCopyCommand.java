@@ -47,7 +47,7 @@ final class LogCopyCommand extends Subcommand implements Callable<Integer> {
     private LogRange range = new LogRange();
 
     @Mixin
-    private LogServers servers = new LogServers();
+    private LogServers.RequiredServers servers = new LogServers.RequiredServers();
 
     @Override
     public Integer call() throws Exception {

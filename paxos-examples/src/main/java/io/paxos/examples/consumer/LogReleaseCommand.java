@@ -47,7 +47,7 @@ final class LogReleaseCommand extends Subcommand implements Callable<Integer> {
     private @Nullable String wait;
 
     @Mixin
-    private LogServers servers = new LogServers();
+    private LogServers.RequiredServers servers = new LogServers.RequiredServers();
 
     @Override
     public Integer call() throws Exception {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.consumer;
 
-import static io.paxos.examples.cli.BadFlagException.checkFlag;
-
 import io.paxos.LogTrimmedException;
 import io.paxos.OtherLogException;
 import io.paxos.examples.cli.BadFlagException;
@@ -26,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Connects the {@code log} commands to their servers, and words the failures for an operator. */
-final class LogServers {
+abstract class LogServers {
 
     /** The work of one command. */
     interface ReaderTask {
@@ -34,8 +32,26 @@ final class LogServers {
         int run(LogFamily logs) throws IOException, InterruptedException, OperatorException;
     }
 
-    @Option(names = "--servers", paramLabel = "HOST:PORT", descriptionKey = "log-servers.servers")
-    private List<String> servers = new ArrayList<>();
+    static final class RequiredServers extends LogServers {
+        @Option(names = "--servers", required = true, paramLabel = "HOST:PORT", descriptionKey = "log-servers.servers")
+        private List<String> servers = new ArrayList<>();
+
+        @Override
+        List<String> addresses() {
+            return servers;
+        }
+    }
+
+    /** For a command that has other sources too. */
+    static final class OptionalServers extends LogServers {
+        @Option(names = "--servers", paramLabel = "HOST:PORT", descriptionKey = "log-servers.servers")
+        private List<String> servers = new ArrayList<>();
+
+        @Override
+        List<String> addresses() {
+            return servers;
+        }
+    }
 
     @Option(names = "--group", paramLabel = "N", descriptionKey = "log-servers.group")
     private @Nullable Integer group;
@@ -46,8 +62,10 @@ final class LogServers {
     @Mixin
     LoginOptions login = new LoginOptions();
 
+    abstract List<String> addresses();
+
     boolean isSet() {
-        return !servers.isEmpty();
+        return !addresses().isEmpty();
     }
 
     boolean hasGroup() {
@@ -56,7 +74,6 @@ final class LogServers {
 
     /** Runs the task with a new client, and returns its exit code. */
     int run(ReaderTask task) throws IOException, InterruptedException, OperatorException {
-        checkFlag(isSet(), "Missing required option: '--servers=HOST:PORT'");
         OptionRange.requireIfSet("--group", group, 1, PlacementSettings.GROUP_NUMBER_MAX);
         try (PaxosClient client = connect()) {
             return runUnwrapped(task, new LogFamily(client, group, !isOnlyGroup));
@@ -68,9 +85,9 @@ final class LogServers {
     }
 
     private PaxosClient connect() {
-        LoginOptions.requireNoLogin("--servers", String.join(",", servers));
+        LoginOptions.requireNoLogin("--servers", String.join(",", addresses()));
         PaxosClientBuilder builder = login.read().applyTo(PaxosClient.builder());
-        for (Address address : AddressList.parse("--servers", String.join(",", servers))) {
+        for (Address address : AddressList.parse("--servers", String.join(",", addresses()))) {
             builder.address(address.host(), address.port());
         }
         return builder.connect();

@@ -55,7 +55,7 @@ final class LogTailCommand extends Subcommand implements Callable<Integer> {
     private long count = Long.MAX_VALUE;
 
     @Mixin
-    private LogServers servers = new LogServers();
+    private LogServers.OptionalServers servers = new LogServers.OptionalServers();
 
     @Mixin
     private TableTail tables = new TableTail();
@@ -67,6 +67,7 @@ final class LogTailCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws Exception {
         OptionRange.require("--count", count, 1, Long.MAX_VALUE);
         if (!tables.isSet()) {
+            checkFlag(servers.isSet(), "give --servers for the entries of a log, or --server or --data for tables");
             return servers.run(this::print);
         }
         checkFlag(

@@ -1,97 +1,114 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.examples.table;
 
+import static io.paxos.examples.cli.BadFlagException.checkFlag;
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.PastState;
+import io.paxos.examples.backup.PastOptions;
+import io.paxos.examples.cli.OptionRange;
 import io.paxos.examples.cli.Subcommand;
-import io.paxos.internal.json.JsonSlice;
+import io.paxos.examples.kv.Main.OperatorException;
+import io.paxos.internal.tables.remote.RemoteRows;
+import io.paxos.internal.tables.state.KeySpan;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import picocli.CommandLine;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code table diff}: prints the import lines that undo the changes between two exports. */
+/**
+ * {@code table diff}: prints the import lines that undo the changes between two past states. It reads both itself,
+ * because the rows that a truncated export lacks would count as inserted, and the import would delete them.
+ */
 @Command(
         name = "diff",
+        sortOptions = false,
         description = {
-            "Prints the lines for 'table import' that undo the changes between two exports of a table.",
+            "Prints the lines for 'table import' that undo the changes of a table between two times.",
             "Each line has a condition, so the import skips a row that was changed again later."
         })
 final class DiffCommand extends Subcommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "BEFORE", description = "The export of the state before the changes.")
-    private Path before = Path.of("");
+    @Parameters(paramLabel = "TABLE", description = TableCommand.TABLE_HELP)
+    private String name = "";
 
-    @Parameters(index = "1", paramLabel = "AFTER", description = "The export of the state after the changes.")
-    private Path after = Path.of("");
+    @Option(names = "--since", paramLabel = "TIME", description = "Begin at this time, such as 2027-01-05T12:33:00Z.")
+    private @Nullable String time;
+
+    @Option(names = "--since-slot", paramLabel = "SLOT", description = "Begin with this slot.")
+    private @Nullable Long slot;
+
+    @Mixin
+    private PastOptions end = new PastOptions();
+
+    /** The rows at the start, by their keys. */
+    private final TreeMap<byte[], byte[]> earlier = new TreeMap<>(KeySpan.ORDER);
+
+    private @Nullable KnownTable earlierTable;
 
     @Override
-    public Integer call() throws IOException {
-        Map<String, String> earlier = new LinkedHashMap<>();
-        forEachRow(before, earlier::put);
-        List<String> changed = new ArrayList<>();
+    public Integer call() throws IOException, OperatorException {
+        checkFlag((time == null) != (slot == null), "give either --since or --since-slot");
+        OptionRange.requireIfSet("--since-slot", slot, 1, Long.MAX_VALUE);
+        Instant since = time == null ? null : PastOptions.parseTime("--since", time);
+        PastState after = end.select();
+        PastState before = since != null ? after.before(since) : after.beforeSlot(Objects.requireNonNull(slot));
+        checkFlag(before.slot() <= after.slot(), "the start lies after the end");
+        err().println("comparing " + before + " with " + after);
+        var _ = PastTables.run(before, (_, _) -> {}, this::remember);
+        return PastTables.run(after, (_, _) -> {}, this::compare);
+    }
+
+    private void remember(ReachedTables tables) {
+        try (RemoteRows state = tables.open()) {
+            earlierTable = KnownTable.find(state, name).orElse(null);
+            if (earlierTable != null) {
+                state.visit(KeySpan.startingWith(earlierTable.prefix()), row -> earlier.put(row.key(), row.value()));
+            }
+        }
+    }
+
+    private void compare(ReachedTables tables) throws IOException {
         List<String> inserted = new ArrayList<>();
-        forEachRow(after, (key, content) -> {
-            String former = earlier.remove(key);
-            if (former == null) {
-                inserted.add(lineOf(key, RowLines.ABSENT, content));
-            } else if (!former.equals(content)) {
-                changed.add(lineOf(key, former, content));
-            }
-        });
+        List<String> changed = new ArrayList<>();
         List<String> deleted = new ArrayList<>();
-        earlier.forEach((key, former) -> deleted.add(lineOf(key, former, RowLines.ABSENT)));
-        RowOutput.print(Stream.of(inserted, changed, deleted).flatMap(List::stream).toList());
-        String summary = "between the exports, %,d rows were changed, %,d inserted and %,d deleted%n";
-        err().printf(Locale.ROOT, summary, changed.size(), inserted.size(), deleted.size());
-        return CommandLine.ExitCode.OK;
-    }
-
-    private static String lineOf(String key, String content, String expected) {
-        return "{\"key\":" + key + "," + content + ",\"if\":{" + expected + "}}";
-    }
-
-    /** Passes the key of each line, and its other fields. */
-    private static void forEachRow(Path file, BiConsumer<String, String> action) throws IOException {
-        try (InputStream in = InputLines.open(file)) {
-            var lines = new InputLines(in);
-            try {
-                for (String line = lines.next(); line != null; line = lines.next()) {
-                    split(JsonTexts.parse(line), action);
+        try (RemoteRows state = tables.open()) {
+            KnownTable table = KnownTable.require(state, name);
+            checkArgument(
+                    earlierTable != null
+                            && Arrays.equals(earlierTable.prefix(), table.prefix())
+                            && earlierTable.keys().equals(table.keys()),
+                    "at the start, the table " + name + " did not exist, or had another name or key");
+            state.visit(KeySpan.startingWith(table.prefix()), row -> {
+                byte[] former = earlier.remove(row.key());
+                if (!Arrays.equals(former, row.value())) {
+                    (former == null ? inserted : changed).add(lineOf(table, row.key(), former, row.value()));
                 }
-            } catch (IllegalArgumentException bad) {
-                throw new IOException(file + ", line " + lines.number() + ": " + bad.getMessage(), bad);
-            }
+            });
+            earlier.forEach((key, former) -> deleted.add(lineOf(table, key, former, null)));
         }
+        RowOutput.print(
+                Stream.of(inserted, changed, deleted).flatMap(List::stream).toList());
+        String summary = "%,d rows were changed, %,d inserted and %,d deleted%n";
+        err().printf(Locale.ROOT, summary, changed.size(), inserted.size(), deleted.size());
     }
 
-    private static void split(JsonSlice line, BiConsumer<String, String> action) {
-        Map<String, JsonSlice> fields = line.isObject() ? line.distinctMembers() : Map.of();
-        if (fields.containsKey("keyType")) {
-            return;
-        }
-        checkArgument(
-                fields.containsKey("key") && fields.size() > 1 && !fields.containsKey("if"),
-                "expected a line of 'table export'");
-        var key = new StringBuilder();
-        var content = new StringBuilder();
-        fields.forEach((name, value) -> {
-            if (name.equals("key")) {
-                JsonTexts.append(key, value, 0);
-            } else {
-                JsonTexts.appendName(content.append(content.isEmpty() ? "" : ","), name);
-                JsonTexts.append(content, value, 0);
-            }
-        });
-        action.accept(key.toString(), content.toString());
+    private static String lineOf(KnownTable table, byte[] key, byte @Nullable [] former, byte @Nullable [] later) {
+        return "{\"key\":" + table.keys().format(key) + "," + contentOf(table, former) + ",\"if\":{"
+                + contentOf(table, later) + "}}";
+    }
+
+    private static String contentOf(KnownTable table, byte @Nullable [] value) {
+        return value == null ? RowLines.ABSENT : RowLines.formatContent(value, table.catalog().row());
     }
 }
