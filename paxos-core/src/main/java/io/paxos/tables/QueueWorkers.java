@@ -38,7 +38,6 @@ public final class QueueWorkers implements AutoCloseable {
     static <T> QueueWorkers startAfter(
             CompletableFuture<? extends TableAccess> started, WorkQueue<T> queue, int threads, ItemHandler<T> handler) {
         Objects.requireNonNull(queue, "queue");
-        Objects.requireNonNull(handler, "handler");
         AllowedRange.require("threads", threads, 1, THREADS_MAX);
         var workers = new QueueWorkers();
         var _ = started.thenAccept(runtime -> workers.start(runtime, queue, threads, handler));

@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.tables;
 
+import io.paxos.internal.base.Causes;
 import io.paxos.internal.tables.batch.RowSource;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Compares the tables of the code with what the cluster has stored about them. Thread-safe. */
 final class TableDeclarations {
     final RefusedTables refusals = new RefusedTables();
     final QueueTypes queueTypes = new QueueTypes();
+
+    /** The last table whose refusal has ended a handler of a queue. */
+    volatile @Nullable Table<?, ?> refusedInHandler;
 
     private final Consumer<TableJob> onUnfinished;
 
@@ -39,7 +44,15 @@ final class TableDeclarations {
         if (refused.awaited != null) {
             onUnfinished.accept(refused.awaited);
         } else {
+            refused.refusedTable = table;
             refusals.onRefusal(table);
+        }
+    }
+
+    void onHandlerFailure(Exception failure) {
+        TableException refused = Causes.find(failure, TableException.class);
+        if (refused != null && refused.refusedTable != null) {
+            refusedInHandler = refused.refusedTable;
         }
     }
 }

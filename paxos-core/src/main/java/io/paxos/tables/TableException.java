@@ -30,6 +30,9 @@ public final class TableException extends PaxosException {
     /** The job after which a blocking call can succeed. */
     final transient @Nullable TableJob awaited;
 
+    /** Set if the catalog of this table refuses the code, whatever rows it uses. */
+    transient @Nullable Table<?, ?> refusedTable;
+
     TableException(Reason reason, String message) {
         super(PlainText.oneLine(message));
         this.reason = reason;

@@ -137,7 +137,7 @@ public final class Tables {
      * come from a state that was current during the call.
      *
      * <p>A thread of the library runs the function, so thread locals do not reach it. A slow function delays the
-     * others for about 200 ms, and then continues next to them. A remote client runs it on the caller's thread.
+     * others for about 200 ms, and then continues next to them.
      *
      * @return the result of the run that has committed; may be null
      * @throws PaxosException if the update has not completed. An interrupted caller keeps its interrupt status
@@ -335,14 +335,23 @@ public final class Tables {
     /**
      * Starts threads that handle the items of a queue. Call it on each node that should share the work. Never blocks,
      * and starts no node: in Spring, the workers begin with the node. They take no item while the cluster refuses a
-     * {@linkplain TableMachine#declare declared} table.
+     * {@linkplain TableMachine#declare declared} table. In a client, that holds for each table at which a handler has
+     * failed.
      *
      * @param threads the number of handlers that may run at once on this node; 1 to 1,024
      */
     public <T> QueueWorkers work(WorkQueue<T> queue, int threads, QueueWorkers.ItemHandler<T> handler) {
         FunctionScope.requireOutside();
         declarations.queueTypes.require(queue);
-        return QueueWorkers.startAfter(started, queue, threads, handler);
+        Objects.requireNonNull(handler, "handler");
+        return QueueWorkers.startAfter(started, queue, threads, item -> {
+            try {
+                handler.handle(item);
+            } catch (Exception failed) {
+                declarations.onHandlerFailure(failed);
+                throw failed;
+            }
+        });
     }
 
     private void show(RowSource state, Consumer<Rows> listener) {

@@ -152,10 +152,11 @@ public final class NodeClientGateway implements SessionGateway {
             case NOTHING -> command;
             case ONE_COMMAND -> {
                 String refusal = node.machineServices().refusalOfClient(command.payload());
-                if (refusal != null) {
+                // A node that catches up may not have applied the switch of formats yet.
+                if (refusal != null && node.status().isReady()) {
                     throw new IllegalArgumentException(refusal);
                 }
-                yield passes(node.validator.admit(command.payload())) ? command : null;
+                yield refusal == null && passes(node.validator.admit(command.payload())) ? command : null;
             }
             case CARRIED_COMMANDS -> {
                 List<Submission> decoded = new ArrayList<>(1);

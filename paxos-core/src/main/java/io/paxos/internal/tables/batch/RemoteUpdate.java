@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One update of a remote client. Each run becomes a command of its own, because each has read another state. Not
- * thread-safe.
+ * One update of a remote client. Each run becomes a command of its own, because each has read another state.
+ * Thread-safe, so another thread can {@link #giveUp} at any time. Only the first end counts.
  *
  * <pre>
  *   while (!hasEnded()) {
@@ -32,15 +32,15 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteUpdate {
     private final UpdateCall call;
     private final int number;
-    private int commandBytesMax;
+    private int updateBytesMax;
 
-    /** @param number identifies the call's turn. See {@link BatchSender} */
+    /** Creates an update whose turn has this number. See {@link BatchSender}. */
     public RemoteUpdate(UpdateCall call, int number) {
         this.call = call;
         this.number = number;
     }
 
-    public boolean hasEnded() {
+    public synchronized boolean hasEnded() {
         return call.hasEnded();
     }
 
@@ -49,29 +49,35 @@ public final class RemoteUpdate {
     }
 
     /** Returns the key that has caused the last loss, or null. */
-    public byte @Nullable [] contendedKey() {
+    public synchronized byte @Nullable [] contendedKey() {
         return call.contendedKey;
     }
 
+    /** Returns whether a loss has queued the call for a turn. */
+    public synchronized boolean hasAskedForTurn() {
+        return call.losses > UpdateBatcher.LOSSES_WITHOUT_TURN;
+    }
+
     /** Runs the function on the calling thread, and returns what it has read and written. */
-    public UpdateRecord run(StateView state, int memberCommandBytesMax) {
-        commandBytesMax = Math.min(memberCommandBytesMax, TableLimits.BATCH_BYTES_MAX);
-        var attempt = new UpdateAttempt(call, state, updateBytesMax());
-        call.stage = UpdateCall.Stage.RUNNING;
-        call.attempt = attempt;
+    public UpdateRecord run(StateView state, int commandBytesMax) {
+        UpdateAttempt attempt;
+        synchronized (this) {
+            updateBytesMax = Math.min(commandBytesMax, TableLimits.BATCH_BYTES_MAX) - UpdateBatchCodec.HEADER_BYTES;
+            attempt = new UpdateAttempt(call, state, updateBytesMax);
+            call.stage = UpdateCall.Stage.RUNNING;
+            call.attempt = attempt;
+        }
         attempt.run();
         return attempt.record();
     }
 
-    private int updateBytesMax() {
-        return commandBytesMax - UpdateBatchCodec.HEADER_BYTES;
-    }
-
-    /** Returns the command of the last run, or ends the call and returns null. */
-    public byte @Nullable [] send(long cluster, long version, long retentionMillis) {
+    /** Returns the command of the last run, or null if the call has ended. */
+    public synchronized byte @Nullable [] send(long cluster, long version, long retentionMillis) {
         UpdateRecord update = attempt().record();
-        if (UpdateBatchCodec.sizeOf(update) > updateBytesMax()) {
-            call.end = new CallEnd.Refused(Outcome.Reason.TOO_LARGE, UpdateAttempt.describeSizeLimit(updateBytesMax()));
+        if (UpdateBatchCodec.sizeOf(update) > updateBytesMax) {
+            end(new CallEnd.Refused(Outcome.Reason.TOO_LARGE, UpdateAttempt.describeSizeLimit(updateBytesMax)));
+        }
+        if (call.hasEnded()) {
             return null;
         }
         call.stage = UpdateCall.Stage.SENT;
@@ -83,8 +89,14 @@ public final class RemoteUpdate {
         return checkPresent(call.attempt, "the function has not run");
     }
 
+    private void end(CallEnd end) {
+        if (!call.hasEnded()) {
+            call.end = end;
+        }
+    }
+
     /** Ends the call, or lets it run again. Returns whether that run should wait a moment. */
-    public boolean onOutcome(Outcome outcome) {
+    public synchronized boolean onOutcome(Outcome outcome) {
         call.refusal = null;
         if (outcome instanceof Outcome.Done done) {
             onVerdicts(UpdateVerdict.decode(done.result()));
@@ -92,7 +104,7 @@ public final class RemoteUpdate {
             onRefusal(refused);
         } else if (call.mayTakeEffect()) {
             String cause = outcome instanceof Outcome.Unknown unknown ? unknown.detail() : "its verdict is lost";
-            call.end = new CallEnd.Unknown("the update was sent, but " + cause);
+            end(new CallEnd.Unknown("the update was sent, but " + cause));
         }
         call.stage = UpdateCall.Stage.QUEUED;
         return !(outcome instanceof Outcome.Done);
@@ -100,13 +112,13 @@ public final class RemoteUpdate {
 
     private void onVerdicts(List<UpdateVerdict> verdicts) {
         if (verdicts.size() != 1) {
-            call.end = new CallEnd.Refused(Outcome.Reason.INVALID, "the tables have refused the update");
+            end(new CallEnd.Refused(Outcome.Reason.INVALID, "the tables have refused the update"));
             return;
         }
         switch (verdicts.getFirst().kind()) {
-            case COMMITTED -> call.end = attempt().result();
-            case FULL -> call.end = new CallEnd.Full(false);
-            case REQUESTS_FULL -> call.end = new CallEnd.Full(true);
+            case COMMITTED -> end(attempt().result());
+            case FULL -> end(new CallEnd.Full(false));
+            case REQUESTS_FULL -> end(new CallEnd.Full(true));
             case LOST -> {
                 call.losses++;
                 call.contendedKey = attempt().record().keyAt(verdicts.getFirst().item());
@@ -114,34 +126,34 @@ public final class RemoteUpdate {
         }
     }
 
-    /** Takes the refusal of the command, or that of a read. */
-    public void onRefusal(Outcome.Refused refused) {
+    /** Takes the refusal of the command, or that of the whole call. */
+    public synchronized void onRefusal(Outcome.Refused refused) {
         if (CallFailures.isTransient(refused.reason())) {
             call.refusal = refused;
         } else {
-            call.end = new CallEnd.Refused(refused.reason(), refused.detail());
+            end(new CallEnd.Refused(refused.reason(), refused.detail()));
         }
     }
 
     /** Takes the failure of a read. No run may be in flight. */
-    public void onReadFailure(RuntimeException failure) {
+    public synchronized void onReadFailure(RuntimeException failure) {
         if (failure instanceof PaxosException known && known.isTransient() && !(known instanceof NodeClosedException)) {
             call.refusal = new Outcome.Refused(Outcome.Reason.NO_LEADER, String.valueOf(failure.getMessage()));
         } else {
-            call.end = new CallEnd.Threw(failure);
+            end(new CallEnd.Threw(failure));
         }
     }
 
     /** Ends the call, because its time is over or its caller no longer waits. */
-    public void giveUp(String cause) {
+    public synchronized void giveUp(String cause) {
         Outcome.Refused refusal = call.refusal;
         if (call.mayTakeEffect()) {
-            call.end = new CallEnd.Unknown("the update was sent, but " + cause);
+            end(new CallEnd.Unknown("the update was sent, but " + cause));
         } else if (refusal != null && call.losses == 0) {
-            call.end = new CallEnd.Refused(refusal.reason(), refusal.detail());
+            end(new CallEnd.Refused(refusal.reason(), refusal.detail()));
         } else {
             String losses = call.losses == 0 ? "" : "it has lost " + call.losses + " conflicts, and ";
-            call.end = new CallEnd.TimedOut(losses + cause, call.contendedKey);
+            end(new CallEnd.TimedOut(losses + cause, call.contendedKey));
         }
     }
 }

@@ -47,6 +47,9 @@ public sealed interface TableQuery {
         public static final long BEGINS = -1;
     }
 
+    /** Asks whether a remote call is queued for a turn that is not active yet. The answer is the byte 1 or 0. */
+    record ReadTurn(int call) implements TableQuery {}
+
     default byte[] encode() {
         return QueryFields.encode(out -> {
             out.writeShort(MAGIC);
@@ -78,6 +81,10 @@ public sealed interface TableQuery {
                     }
                     out.write(0); // Each query of seven bytes is that of a member's own watch.
                 }
+                case ReadTurn turn -> {
+                    out.write(6);
+                    out.writeLong(turn.call);
+                }
                 case ReadChanges changes -> {
                     out.write(5);
                     out.writeLong(changes.next);
@@ -107,6 +114,7 @@ public sealed interface TableQuery {
                     yield usage;
                 }
                 case 5 -> new ReadChanges(in.getLong(), QueryFields.readKey(in));
+                case 6 -> new ReadTurn((int) AllowedRange.require("call", in.getLong(), 1, Integer.MAX_VALUE));
                 default -> throw new IllegalArgumentException("this member does not know the query; upgrade it");
             };
         });

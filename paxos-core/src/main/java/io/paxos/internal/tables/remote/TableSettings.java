@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param usesNewFormats whether the log has passed the switch of formats, before which no client may write
  */
 public record TableSettings(long cluster, boolean usesNewFormats, int commandBytesMax, long retentionMillis) {
+    public static final String BEFORE_SWITCH = "a remote update must wait until all members run library 0.7.0 or later";
+
     void writeTo(DataOutput out) throws IOException {
         out.writeLong(cluster);
         out.writeBoolean(usesNewFormats);
@@ -33,7 +35,7 @@ public record TableSettings(long cluster, boolean usesNewFormats, int commandByt
             return "tables accept from a client only the updates of Tables.on(client)";
         }
         if (!usesNewFormats) {
-            return "a remote update must wait until all members run library 0.7.0 or later";
+            return BEFORE_SWITCH;
         }
         return origin.getAsLong() == cluster ? null : "the update has read the cluster before its restore; repeat it";
     }

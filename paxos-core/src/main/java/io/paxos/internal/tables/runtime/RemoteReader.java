@@ -11,6 +11,7 @@ import io.paxos.internal.tables.remote.TableQuery;
 import io.paxos.internal.tables.remote.TableSettings;
 import io.paxos.internal.tables.remote.UsageAnswer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -70,6 +71,10 @@ public final class RemoteReader {
         UsageAnswer answer = UsageAnswer.decode(ask(level, new TableQuery.ReadUsage(prefixes), timeout));
         onSettings(answer.settings());
         return answer;
+    }
+
+    boolean isQueuedForTurn(int call, Duration timeout) {
+        return Arrays.equals(ask(ReadLevel.LOCAL, new TableQuery.ReadTurn(call), timeout), new byte[] {1});
     }
 
     /** Waits for the answer to a query that needs no capture. */

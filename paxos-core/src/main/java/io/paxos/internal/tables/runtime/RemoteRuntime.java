@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ public final class RemoteRuntime implements TableAccess {
     private static final Logger LOG = Loggers.of(RemoteRuntime.class);
 
     private final ClusterLink link;
+    private final BooleanSupplier awaitsTables;
     private final RemoteReader reader;
     private final RemoteWriter writer;
     private final BackgroundJobs jobs;
@@ -43,7 +45,9 @@ public final class RemoteRuntime implements TableAccess {
     private final Semaphore calls = new Semaphore(UpdateBatcher.CALLS_MAX);
     private final WarningAllowance searchWarnings = new WarningAllowance(1);
 
-    public RemoteRuntime(ClusterLink link) {
+    /** Creates a runtime whose workers take no item while the condition holds. That condition may block. */
+    public RemoteRuntime(ClusterLink link, BooleanSupplier awaitsTables) {
+        this.awaitsTables = awaitsTables;
         this.link = link;
         this.reader = new RemoteReader(link);
         this.writer = new RemoteWriter(link, reader);
@@ -62,36 +66,30 @@ public final class RemoteRuntime implements TableAccess {
 
     @Override
     public void submit(FutureCall call) {
-        if (admit(call)) {
-            Thread.ofVirtual().name("paxos-client-tables").start(() -> finish(call));
-        }
+        var _ = start(call);
     }
 
     @Override
     public void submitAndWait(FutureCall call, CompletableFuture<?> ended) {
-        if (admit(call)) {
-            finish(call);
-        }
+        link.prepareToWait();
+        RemoteCall started = start(call);
+        call.awaitEnd(ended, started::giveUp);
     }
 
-    private boolean admit(FutureCall call) {
+    private RemoteCall start(FutureCall call) {
         TableWrites.onUpdate();
-        if (calls.tryAcquire()) {
-            return true;
+        boolean isAdmitted = calls.tryAcquire();
+        var remote = new RemoteCall(writer, call, _ -> {}, () -> {
+            calls.release(isAdmitted ? 1 : 0);
+            call.complete();
+        });
+        if (isAdmitted) {
+            Thread.ofVirtual().name("paxos-client-tables").start(remote);
+        } else {
+            String detail = "this client has its maximum of " + UpdateBatcher.CALLS_MAX + " updates in progress";
+            remote.refuse(new Outcome.Refused(Outcome.Reason.OVERLOADED, detail));
         }
-        String detail = "this client has its maximum of " + UpdateBatcher.CALLS_MAX + " updates in progress";
-        RemoteWriter.refuse(call, Outcome.Reason.OVERLOADED, detail);
-        call.complete();
-        return false;
-    }
-
-    private void finish(FutureCall call) {
-        try {
-            writer.run(call);
-        } finally {
-            calls.release();
-        }
-        call.complete();
+        return remote;
     }
 
     @Override
@@ -186,7 +184,7 @@ public final class RemoteRuntime implements TableAccess {
 
     @Override
     public boolean awaitsTables() {
-        return false;
+        return awaitsTables.getAsBoolean();
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.runtime;
 
+import io.paxos.PaxosException;
 import io.paxos.ReadLevel;
 import io.paxos.Watch;
 import io.paxos.internal.base.log.Loggers;
@@ -11,6 +12,7 @@ import io.paxos.internal.tables.remote.TableQuery;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -25,14 +27,15 @@ final class RemoteTableWatch implements Watch {
     private final String table;
     private final Consumer<RowSource> listener;
     private final Watch versions;
-    private volatile boolean isEnded;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile boolean isBehind;
 
     // Guarded by this object's monitor.
     private boolean isDue;
     private boolean isDelivering;
 
     /** Only the delivering thread uses this. */
-    private boolean hasThrown;
+    private boolean hasWarned;
 
     RemoteTableWatch(ClusterLink link, RemoteReader reader, byte[] prefix, String table, Consumer<RowSource> listener) {
         this.reader = reader;
@@ -40,7 +43,13 @@ final class RemoteTableWatch implements Watch {
         this.table = table;
         this.listener = listener;
         this.versions = link.watch(new TableQuery.ReadVersion(prefix).encode(), _ -> schedule());
-        var _ = versions.ended().whenComplete((_, _) -> isEnded = true);
+        var _ = versions.ended().whenComplete((_, failure) -> {
+            if (failure == null) {
+                ended.complete(null);
+            } else {
+                ended.completeExceptionally(failure);
+            }
+        });
     }
 
     private synchronized void schedule() {
@@ -52,48 +61,63 @@ final class RemoteTableWatch implements Watch {
     }
 
     private synchronized boolean takeChange() {
-        isDelivering = isDue && !isEnded;
+        isDelivering = isDue && !ended.isDone();
         isDue = false;
         return isDelivering;
     }
 
     private void deliver() {
         while (takeChange()) {
-            while (!isEnded && !tryShow()) {
+            for (RuntimeException failure = show(); failure != null && !ended.isDone(); failure = show()) {
+                isBehind = true;
+                if (!(failure instanceof PaxosException known && known.isTransient())) {
+                    ended.completeExceptionally(failure);
+                    versions.close();
+                    return;
+                }
+                warn(failure);
                 PagedRuns.pause();
             }
+            isBehind = false;
         }
     }
 
-    /** Returns false if a read has failed. The client's reads include each answer of its watches. */
-    private boolean tryShow() {
+    /** Returns the failure of a read, or null. The client's reads include each answer of its watches. */
+    private @Nullable RuntimeException show() {
         try (RemoteRows state = reader.open(ReadLevel.LOCAL, () -> timeout)) {
             try {
                 listener.accept(state);
-                hasThrown = false;
+                hasWarned &= state.failure() != null;
             } catch (Throwable thrown) {
-                if (state.failure() == null && !hasThrown) {
-                    hasThrown = true;
-                    LOG.warn("the watch of the table {} has thrown; it runs again at the next change", table, thrown);
+                if (state.failure() == null) {
+                    warn(thrown);
                 }
             }
-            return state.failure() == null;
+            return state.failure();
+        }
+    }
+
+    /** Logs only the first failure of a series. */
+    private void warn(Throwable thrown) {
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.warn("the watch of the table {} has thrown; it runs again", table, thrown);
         }
     }
 
     @Override
     public boolean isConnected() {
-        return versions.isConnected();
+        return versions.isConnected() && !isBehind;
     }
 
     @Override
     public CompletableFuture<Void> ended() {
-        return versions.ended();
+        return ended;
     }
 
     @Override
     public void close() {
-        isEnded = true;
+        ended.complete(null);
         versions.close();
     }
 }

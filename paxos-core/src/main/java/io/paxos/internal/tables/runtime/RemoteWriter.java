@@ -1,39 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.runtime;
 
-import io.paxos.Outcome;
-import io.paxos.ReadLevel;
 import io.paxos.internal.facade.MemberLink;
 import io.paxos.internal.tables.batch.CallEnd;
-import io.paxos.internal.tables.batch.RemoteUpdate;
 import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.batch.UpdateCall;
 import io.paxos.internal.tables.remote.RemoteRows;
-import io.paxos.internal.tables.remote.TableSettings;
-import io.paxos.internal.tables.state.BatchSender;
-import io.paxos.internal.tables.state.UpdateRecord;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the updates of one remote client or tool, each on its caller's thread. Thread-safe. */
+/** Runs the updates of one remote client or tool, each on a thread of its own. Thread-safe. */
 public final class RemoteWriter {
-    /** Maximum number of functions that run at once. Each keeps a capture in a member. */
+    /** Maximum number of functions that run at once, without the slow ones. Each keeps a capture in a member. */
     static final int RUNNING_MAX = 256;
 
-    /** A run follows a refusal or a failed read after this time. */
-    private static final long PAUSE_MILLIS = 20;
+    private static final Executor AT_NEXT_CHECK =
+            CompletableFuture.delayedExecutor(UpdateRunner.SLOW_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
 
-    private final MemberLink link;
-    private final RemoteReader reader;
-    private final BusyRows busyRows = new BusyRows();
-    private final Semaphore running = new Semaphore(RUNNING_MAX, true);
+    final MemberLink link;
+    final RemoteReader reader;
+    final BusyRows busyRows = new BusyRows();
+    final Semaphore places = new Semaphore(RUNNING_MAX, true);
+
+    /** The calls whose function runs. While there are any, a timer checks them. */
+    private final Set<RemoteCall> running = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean isCheckDue = new AtomicBoolean();
 
     public RemoteWriter(MemberLink link, RemoteReader reader) {
         this.link = link;
@@ -41,7 +43,7 @@ public final class RemoteWriter {
     }
 
     /**
-     * Makes an update for a tool.
+     * Makes an update for a tool, on the calling thread.
      *
      * @param function also gets the state that it reads, which knows the versions of the rows
      */
@@ -54,118 +56,31 @@ public final class RemoteWriter {
                 return null;
             }
         };
-        new CallRun(call, state::set).finish();
+        new RemoteCall(this, call, state::set, () -> {}).run();
         return call.end();
     }
 
-    /** Returns when the call has ended. An interrupt ends it, and the thread keeps its interrupt status. */
-    void run(UpdateCall call) {
-        new CallRun(call, _ -> {}).finish();
+    void onFunctionBegun(RemoteCall call) {
+        running.add(call);
+        scheduleCheck();
     }
 
-    /** Ends a call without a run. */
-    static void refuse(UpdateCall call, Outcome.Reason reason, String detail) {
-        var update = new RemoteUpdate(call, BatchSender.REMOTE_NUMBER_MIN);
-        update.onRefusal(new Outcome.Refused(reason, detail));
-        update.giveUp(detail);
+    void onFunctionReturned(RemoteCall call) {
+        running.remove(call);
     }
 
-    private final class CallRun {
-        private final RemoteUpdate update;
-        private final Consumer<RemoteRows> onState;
-        private BusyRows.@Nullable CallerLine line;
-
-        /** The key for whose line the next run waits. */
-        private byte @Nullable [] busyKey;
-
-        /** Why the call would end now. */
-        private String obstacle = "its timeout has passed";
-
-        CallRun(UpdateCall call, Consumer<RemoteRows> onState) {
-            int number = ThreadLocalRandom.current().nextInt(BatchSender.REMOTE_NUMBER_MIN, Integer.MAX_VALUE);
-            this.update = new RemoteUpdate(call, number);
-            this.onState = onState;
+    private void scheduleCheck() {
+        if (!isCheckDue.get() && isCheckDue.compareAndSet(false, true)) {
+            AT_NEXT_CHECK.execute(this::check);
         }
+    }
 
-        void finish() {
-            link.prepareToWait();
-            try {
-                while (!update.hasEnded() && millisLeft() > 0) {
-                    if (step() && !update.hasEnded()) {
-                        Thread.sleep(Math.clamp(millisLeft(), 0, PAUSE_MILLIS));
-                    }
-                }
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                obstacle = "the caller was interrupted";
-            } finally {
-                if (line != null) {
-                    line.leave();
-                }
-            }
-            if (!update.hasEnded()) {
-                update.giveUp(obstacle);
-            }
-        }
-
-        private long millisLeft() {
-            return update.millisLeft(UpdateRunner.nowMillis());
-        }
-
-        private Duration timeout() {
-            return Duration.ofMillis(Math.max(1, millisLeft()));
-        }
-
-        /** Makes at most one run. Returns whether the next one should wait a moment. */
-        private boolean step() throws InterruptedException {
-            if (line == null && busyKey != null) {
-                obstacle = "it waited for an earlier update";
-                line = busyRows.join(busyKey, millisLeft());
-                return false;
-            }
-            obstacle = "it was queued";
-            if (!running.tryAcquire(millisLeft(), TimeUnit.MILLISECONDS)) {
-                return false;
-            }
-            byte[] command;
-            try (RemoteRows state = reader.open(ReadLevel.LOCAL, this::timeout)) {
-                command = runIn(state);
-            } catch (RuntimeException failed) {
-                update.onReadFailure(failed);
-                return true;
-            } finally {
-                running.release();
-            }
-            if (command == null) {
-                return busyKey == null || line != null;
-            }
-            obstacle = "the log has not confirmed its reads";
-            boolean pauses = update.onOutcome(link.executeAndWait(command, timeout()));
-            busyKey = update.contendedKey();
-            return pauses;
-        }
-
-        /** Returns the command, or null if nothing must be sent. */
-        private byte @Nullable [] runIn(RemoteRows state) {
-            TableSettings last = reader.lastSettings();
-            TableSettings settings = last != null && last.usesNewFormats() ? last : state.settings();
-            if (!settings.usesNewFormats()) {
-                obstacle = "a remote update must wait until all members run library 0.7.0 or later";
-                return null;
-            }
-            onState.accept(state);
-            UpdateRecord run = update.run(state, settings.commandBytesMax());
-            RuntimeException failure = state.failure();
-            if (failure != null) {
-                throw failure;
-            }
-            obstacle = "its function was still running";
-            busyKey = line == null ? busyRows.busyKeyOf(run) : busyKey;
-            if (millisLeft() <= 0 || (line == null && busyKey != null)) {
-                return null;
-            }
-            settings = state.settings();
-            return update.send(settings.cluster(), state.version(), settings.retentionMillis());
+    private void check() {
+        long nowMillis = UpdateRunner.nowMillis();
+        running.removeIf(call -> call.checkFunction(nowMillis));
+        isCheckDue.set(false);
+        if (!running.isEmpty()) {
+            scheduleCheck();
         }
     }
 }

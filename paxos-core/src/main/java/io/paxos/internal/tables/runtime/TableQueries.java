@@ -71,6 +71,8 @@ public final class TableQueries {
                         usage.prefixes().stream().map(replica::sizeOf).toList();
                 yield new UsageAnswer(settings.get(), replica.usage(), replica.changeVersion(), sizes).encode();
             }
+            case TableQuery.ReadTurn(int call) ->
+                new byte[] {(byte) (replica.hasTurn(call) && !replica.hasActiveTurn(call) ? 1 : 0)};
             case TableQuery.ReadChanges since -> {
                 ChangesAnswer answer = changes.answer(since, nowMillis);
                 yield answer == null ? NOT_AVAILABLE : answer.encode();

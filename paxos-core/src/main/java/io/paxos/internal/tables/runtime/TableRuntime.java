@@ -174,15 +174,7 @@ public final class TableRuntime implements TableAccess {
     public void submitAndWait(FutureCall call, CompletableFuture<?> ended) {
         submit(call);
         CallbackDispatcher.beforeBlocking();
-        try {
-            ended.get();
-        } catch (InterruptedException interrupted) {
-            updates.withdraw(call, "the caller was interrupted");
-            ended.join();
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException impossible) {
-            throw new IllegalStateException("the future of a waiting caller never fails", impossible);
-        }
+        call.awaitEnd(ended, cause -> updates.withdraw(call, cause));
     }
 
     /** Keeps the capture itself out of the caller's frame, so that the end of a long read frees it. */

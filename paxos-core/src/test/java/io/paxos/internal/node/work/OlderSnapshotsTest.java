@@ -47,6 +47,16 @@ final class OlderSnapshotsTest {
         node.start();
     }
 
+    @Test
+    void theSnapshotAtTheFloorStaysBecauseTheLogContinuesIt() {
+        var older = new OlderSnapshots();
+        List.of(6L, 7L).forEach(slot -> older.add(new OlderSnapshots.Saved(slot, 0, 1)));
+
+        older.dropBelow(7);
+
+        assertEquals(List.of(false, true), List.of(older.contains(6), older.contains(7)));
+    }
+
     private void run(long millis) throws IOException {
         for (long end = node.nowMillis + millis; node.nowMillis < end; ) {
             node.workers.journal().runPeriodicWork();

@@ -59,7 +59,8 @@ final class RemoteFormatsFuzzTest {
                 "query-changes", new TableQuery.ReadChanges(2, key).encode(),
                 "answer-rows", answerOf(rows),
                 "answer-usage", answerOf(usage),
-                "answer-changes", new ChangesAnswer(3, List.of(change)).encode()));
+                "query-turn", new TableQuery.ReadTurn(1 << 30).encode(),
+"answer-changes", new ChangesAnswer(3, List.of(change)).encode()));
     }
 
     static Stream<byte[]> samples() {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.paxos.OverloadedException;
+import io.paxos.internal.tables.batch.OpenState;
 import io.paxos.internal.tables.batch.RowSource;
 import io.paxos.internal.tables.remote.ChangesAnswer;
 import io.paxos.internal.tables.remote.RemoteRows;
@@ -96,6 +97,33 @@ class TableQueriesTest {
         assertEquals(5_000, member.open().count(KeySpan.startingWith(RemoteReadsFixture.PREFIX)));
 
         assertEquals(5, member.roundTrips);
+    }
+
+    @Test
+    void aLateCopyOfTheFirstQueryCannotChangeTheStateOfAFunction() {
+        RemoteRows remote = member.open();
+        assertNull(remote.get(key(1)));
+        member.put(2, new byte[1]);
+
+        var _ = member.answer(new TableQuery.ReadRows(1, TableQuery.ReadRows.OPENS, 1, false, List.of()));
+
+        assertThrows(OverloadedException.class, () -> remote.get(key(2)));
+    }
+
+    @Test
+    void anEndedCaptureNoLongerCountsAgainstTheReadsOfTheMember() {
+        var reads = new ReadCaptures(member.replica, 1);
+        var queries = new TableQueries(member.replica, reads, () -> RemoteReadsFixture.SETTINGS, 0);
+        member.put(1, new byte[1]);
+        try (OpenState own = reads.open()) {
+            var _ = queries.answer(new TableQuery.ReadRows(1, -1, 1, false, List.of()).encode(), 0);
+            var _ = queries.answer(new TableQuery.EndRead(1).encode(), 0);
+            member.put(1, new byte[2]);
+
+            reads.trim(member.replica.usage());
+
+            assertArrayEquals(new byte[1], own.get(key(1)));
+        }
     }
 
     @Test

@@ -98,6 +98,20 @@ class RowTurnsTest {
     }
 
     @Test
+    void theExpiredTurnsOfVanishedCallsDoNotKeepAMemberFromALongerOne() {
+        long now = 0;
+        for (int call = 0; call < 2 * MemberBudgets.NODES_MAX; call++) {
+            assertFalse(remoteCommits(call, 0, change(1, true), now));
+            now += RowTurns.MILLIS_MIN;
+        }
+        loseAgain(2, now);
+        loseAgain(2, now + 200);
+
+        assertFalse(freshChangeCommits(1, 1, now + 599));
+        assertTrue(freshChangeCommits(1, 1, now + 600));
+    }
+
+    @Test
     void nodesGetTheirTurnsInTheOrderOfTheirLosses() {
         loseAgain(3, 0);
         loseAgain(2, 0);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.transport.netty.client;
 
+import static io.paxos.internal.base.Checks.checkArgument;
+
 import io.paxos.CommandToken;
 import io.paxos.LogReader;
 import io.paxos.Outcome;
@@ -445,6 +447,7 @@ final class SocketClient implements PaxosClient, ClusterLink {
 
     @Override
     public MachineServices services(Supplier<MachineServices> first) {
+        checkArgument(target instanceof CallTarget.OnlyLog, "tables run on one log; pass the client itself");
         return Objects.requireNonNull(services.updateAndGet(known -> known != null ? known : first.get()));
     }
 

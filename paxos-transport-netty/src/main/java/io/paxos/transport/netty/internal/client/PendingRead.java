@@ -87,9 +87,9 @@ public final class PendingRead implements Call, Runnable {
         return this;
     }
 
-    /** Returns the node of the read's series, unless this read has failed there. */
+    /** Returns the node of the read's series. It stays after a failure, because no other node could answer. */
     int preferredNode() {
-        return affinity == null || affinity.node == lastFailedNode ? NodeSelector.NONE : affinity.node;
+        return affinity == null ? NodeSelector.NONE : affinity.node;
     }
 
     /** Keeps the further reads of a series at the node that has answered this one. */
@@ -157,10 +157,10 @@ public final class PendingRead implements Call, Runnable {
 
     /**
      * Like {@link #accepts}, for the answer to an earlier attempt, which may have had the requested level.
-     * A series refuses it, because its node is no longer known.
+     * The first read of a series refuses it, because its node is no longer known.
      */
     boolean acceptsLate(ReadAnswer answer) {
-        return affinity == null && !isTooOld(answer) && (unplacedWrite == 0 || requestedLevel.slot() <= slotMin);
+        return (affinity == null || affinity.node != NodeSelector.NONE) && !isTooOld(answer) && (unplacedWrite == 0 || requestedLevel.slot() <= slotMin);
     }
 
     /** Prepares the next attempt after an answer that was too old. A level that needs no leader stays without one. */
