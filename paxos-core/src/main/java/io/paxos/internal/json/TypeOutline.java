@@ -11,7 +11,8 @@ import java.util.Set;
  * @param type such as {@code long}, {@code Instant}, {@code enum}, {@code list of object} or {@code any}
  * @param isPrimitive whether a missing value is read as 0 or false
  * @param containsItself whether an object of this class can occur again inside it, where it counts as {@code any}
- * @param constants the stored names of an enum. An object has the field of its {@code @JsonTypeInfo} here
+ * @param constants the stored names of an enum. An object has the field that names its kind here,
+ *     and a sealed type also each {@link #KIND}
  * @param fields those of an object, also inside lists and maps. A sealed type has those of all its kinds
  */
 public record TypeOutline(
@@ -20,6 +21,10 @@ public record TypeOutline(
     public static final String MAP = "map of ";
     public static final String OBJECT = "object";
     public static final String ENUM = "enum";
+
+    /** Precedes the name of a kind among the constants of a sealed type. */
+    public static final String KIND = "@type=";
+
     public static final String TEXT = "String";
 
     /** The type of a value whose form is open, or is decided by code of the application. */

@@ -182,6 +182,14 @@ final class TypeOutliner {
     }
 
     private static List<String> kindFieldsOf(Class<?> type) {
+        if (AnnotationRules.getsKindField(type)) {
+            List<Class<?>> kinds = AnnotationRules.kindsOf(type);
+            boolean isListed = kinds.size() <= CONSTANTS_MAX && !type.isAnnotationPresent(JsonSubTypes.class);
+            return Stream.concat(
+                            Stream.of(AnnotationRules.KIND_FIELD),
+                            kinds.stream().filter(_ -> isListed).map(kind -> TypeOutline.KIND + AnnotationRules.kindNameOf(kind)))
+                    .toList();
+        }
         return AnnotationRules.withSupertypes(type)
                 .map(level -> level.getAnnotation(JsonTypeInfo.class))
                 .filter(info -> info != null && info.include() == JsonTypeInfo.As.PROPERTY)

@@ -59,6 +59,7 @@ final class DiffCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, OperatorException {
         checkFlag((time == null) != (slot == null), "give either --since or --since-slot");
+        checkFlag(end.hasTarget(), "give --until or --until-slot, because all later writes would be undone too");
         OptionRange.requireIfSet("--since-slot", slot, 1, Long.MAX_VALUE);
         Instant since = time == null ? null : PastOptions.parseTime("--since", time);
         PastState after = end.select();

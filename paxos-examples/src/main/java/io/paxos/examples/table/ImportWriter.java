@@ -60,14 +60,20 @@ final class ImportWriter {
                 + (skippedRows == 0 ? "" : String.format(Locale.ROOT, ", and skipped %,d", skippedRows));
     }
 
-    /** A page has the same effect if it commits twice, so an unknown outcome needs no care. */
+    /** A page only sets rows, so it may commit twice after an unknown outcome. */
     private void writePage(List<RowSpool.NumberedRow> page, boolean isLate) {
+        if (page.isEmpty()) {
+            return;
+        }
         String description = "import " + page.size() + " rows into " + checked.name() + ", from "
                 + checked.keys().format(page.getFirst().row().key());
         for (int failures = 1; ; failures++) {
             try {
                 tables.update(description, (update, _) -> writeRows(update, page, isLate));
                 reportSkipped();
+                return;
+            } catch (KnownTable.DuplicateValues taken) {
+                writePage(withoutLineOf(taken, page), isLate);
                 return;
             } catch (CommandTooLargeException tooLarge) {
                 if (page.size() == 1) {
@@ -82,6 +88,19 @@ final class ImportWriter {
                 }
             }
         }
+    }
+
+    /** A row that was changed again keeps its unique values. A line with a condition that needs them is skipped too. */
+    private List<RowSpool.NumberedRow> withoutLineOf(KnownTable.DuplicateValues taken, List<RowSpool.NumberedRow> page) {
+        RowSpool.NumberedRow refused = page.stream()
+                .filter(each -> Arrays.equals(each.row().key(), taken.rowKey))
+                .findFirst()
+                .orElseThrow();
+        String reason = "line " + refused.line() + ": " + PlainText.oneLine(String.valueOf(taken.getMessage()));
+        checkArgument(!refused.condition().isEmpty(), reason);
+        err.println("skipped " + reason);
+        skippedRows++;
+        return page.stream().filter(each -> each.line() != refused.line()).toList();
     }
 
     private void reportSkipped() {

@@ -3,6 +3,7 @@ package io.paxos.examples.table;
 
 import static io.paxos.internal.base.Checks.checkArgument;
 
+import io.paxos.internal.base.PlainText;
 import io.paxos.internal.json.JsonSlice;
 import io.paxos.internal.json.ScalarTexts;
 import io.paxos.internal.tables.catalog.Catalog;
@@ -124,11 +125,13 @@ record KeyText(String type, SequencedMap<String, KeyText> parts) {
      * @param constants those of {@link Catalog#keyConstants}
      */
     byte[] parse(String argument, List<String> constants) {
+        requireDecoded(argument);
         return shape() == null ? parse(parseRecord(argument), constants) : encode(argument, "", constants);
     }
 
     /** Like {@link #parse(String, List)}, for the beginning of a text, or the first components of a record. */
     byte[] parsePrefix(String argument, List<String> constants) {
+        requireDecoded(argument);
         if (type.equals("text")) {
             return OrderedText.encode(argument);
         }
@@ -137,6 +140,13 @@ record KeyText(String type, SequencedMap<String, KeyText> parts) {
         }
         JsonSlice given = parseRecord(argument);
         return encodeParts(given, given.members().size(), "", constants);
+    }
+
+    /** Without a locale of UTF-8, as in many containers, the JVM replaces each other character of an argument. */
+    static void requireDecoded(String argument) {
+        checkArgument(
+                PlainText.isDecoded(argument),
+                "the locale has damaged the characters of an argument; set LC_ALL=C.UTF-8");
     }
 
     private JsonSlice parseRecord(String argument) {

@@ -31,6 +31,18 @@ record KnownTable(byte[] prefix, KeyText keys, Catalog catalog) implements Index
     /** Separates the first name and the type of the keys in a declaration. */
     private static final String WITH_KEY = " with the key ";
 
+    /** A row would have the values of another one in a unique index. */
+    static final class DuplicateValues extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        final byte[] rowKey;
+
+        DuplicateValues(byte[] rowKey, String message) {
+            super(message);
+            this.rowKey = rowKey;
+        }
+    }
+
     /** Returns the table with this present or former name. */
     static Optional<KnownTable> find(RowSource rows, String name) {
         byte[] prefix = RowKeys.prefixOf(name);
@@ -160,8 +172,8 @@ record KnownTable(byte[] prefix, KeyText keys, Catalog catalog) implements Index
 
     @Override
     public RuntimeException duplicate(String index, byte[] rowKey, byte[] otherKey) {
-        return new IllegalArgumentException(
-                describe(rowKey) + " and " + describe(otherKey) + " would have the same values in " + index);
+        return new DuplicateValues(
+                rowKey, describe(rowKey) + " and " + describe(otherKey) + " would have the same values in " + index);
     }
 
     @Override

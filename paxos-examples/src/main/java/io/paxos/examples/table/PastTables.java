@@ -53,6 +53,20 @@ final class PastTables implements StateMachine {
     private final BiConsumer<List<ChangesAnswer.RowChange>, RowSource> onChanges;
     private volatile boolean hasForeignCommand;
 
+    /** After Ctrl-C, the copy of all rows must not stay on the disk. */
+    private record ClosedAtExit(Thread hook) implements AutoCloseable {
+        static ClosedAtExit of(Runnable close) {
+            Thread hook = Thread.ofPlatform().name("paxos-past-tables-exit").unstarted(close);
+            Runtime.getRuntime().addShutdownHook(hook);
+            return new ClosedAtExit(hook);
+        }
+
+        @Override
+        public void close() {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        }
+    }
+
     private PastTables(BiConsumer<List<ChangesAnswer.RowChange>, RowSource> onChanges) {
         this.onChanges = onChanges;
     }
@@ -71,7 +85,8 @@ final class PastTables implements StateMachine {
                 .voters(1)
                 .configure(builder -> builder.cluster(CLUSTER))
                 .timeout(REPLAY_TIMEOUT)
-                .build()) {
+                .build();
+                var _ = ClosedAtExit.of(cluster::close)) {
             Backup.restore(state, cluster.directory(1), new ClusterId(CLUSTER), new NodeId(1));
             cluster.startAll();
             PaxosNode node = cluster.node(1);

@@ -98,6 +98,7 @@ final class RowText {
                 append(member, form, entries, path, depth + 1);
             });
         } else if (value.isObject() && types.contains(TypeOutline.OBJECT)) {
+            requireKind(value, form, path);
             JsonTexts.appendMembers(out, value, (name, member) -> appendField(name, member, form, path, depth + 1));
         } else {
             JsonTexts.append(out, value, depth);
@@ -141,6 +142,28 @@ final class RowText {
         append(value, form, form.types(), fieldPath, depth);
     }
 
+    private void requireKind(JsonSlice object, FieldForm form, String path) {
+        if (direction != Direction.TO_STORED || !form.constants().contains(KIND_FIELD)) {
+            return;
+        }
+        JsonSlice kind = object.members().get(KIND_FIELD);
+        if (kind == null || !isKind(kind, form)) {
+            throw new IllegalArgumentException((path.isEmpty() ? "the value" : "the field " + path) + " needs \""
+                    + KIND_FIELD + "\" with one of " + kindsOf(form));
+        }
+    }
+
+    private static boolean isKind(JsonSlice name, FieldForm form) {
+        return name.isText() && (kindsOf(form).isEmpty() || kindsOf(form).contains(name.content()));
+    }
+
+    private static List<String> kindsOf(FieldForm form) {
+        return form.constants().stream()
+                .filter(constant -> constant.startsWith(TypeOutline.KIND))
+                .map(constant -> constant.substring(TypeOutline.KIND.length()))
+                .toList();
+    }
+
     private void requireOutsideSchema(String name, JsonSlice value, FieldForm object, String path) {
         boolean isAllowed = namesKind(name, value, object) || object.types().getLast().endsWith(TypeOutline.ANY);
         if (direction == Direction.TO_STORED && !isAllowed) {
@@ -168,7 +191,7 @@ final class RowText {
             return !canBePrimitive || form.constants().contains(FieldForm.NULL);
         }
         if (type.equals(TypeOutline.OBJECT)) { // A sealed type stores an enum as its name and its value.
-            return value.isArray() && value.elements().size() == 2 && value.elements().getFirst().isText();
+            return !form.constants().isEmpty() && value.isArray() && value.elements().size() == 2 && isKind(value.elements().getFirst(), form);
         }
         if (type.equals(TypeOutline.ENUM)) {
             return value.isText() && (form.constants().isEmpty() || form.constants().contains(value.content()));

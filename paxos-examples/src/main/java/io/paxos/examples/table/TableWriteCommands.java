@@ -71,10 +71,12 @@ final class TableWriteCommands {
                 description = "The whole value as JSON (default: standard input).")
         private String value = "-";
 
+        private String input = "";
+
         @Override
         public Integer call() throws IOException, OperatorException {
             if (value.equals("-")) {
-                value = readValue(new InputLines(System.in));
+                input = readValue(new InputLines(System.in));
             }
             return write("put");
         }
@@ -94,11 +96,12 @@ final class TableWriteCommands {
 
         @Override
         Write change(KnownTable table, byte[] rowKey, byte @Nullable [] present) {
+            KeyText.requireDecoded(value);
             checkArgument(
                     table.hasSchema(),
                     "no schema can check the value, because the table has a codec of the application, or has had no"
                             + " write since its upgrade; use 'table import'");
-            return new RowLines(table).rowOf(rowKey, JsonTexts.parse(value), present);
+            return new RowLines(table).rowOf(rowKey, JsonTexts.parse(value.equals("-") ? input : value), present);
         }
     }
 

@@ -161,6 +161,27 @@ class TableImportTest extends ToolTestBase {
     }
 
     @Test
+    void anUndoSkipsALineWhoseUniqueValueStaysTakenAndWritesTheOthers() throws IOException {
+        putOrder(1, "i2", 0);
+        putOrder(2, "i1", 9);
+        putOrder(3, "i3", 0);
+        String condition = "{\"key\":%d,\"value\":%s,\"if\":{\"value\":%s}}\n";
+        String undo = condition.formatted(1, json("i1", 0), json("i2", 0))
+                + condition.formatted(2, json("i2", 0), json("i1", 0))
+                + condition.formatted(3, json("i3", 3), json("i3", 0));
+
+        assertEquals("imported 1 rows into orders, and skipped 2\n", node.importText("orders", undo).assertSucceeded());
+
+        assertEquals(line(1, "i2", 0) + line(2, "i1", 9) + line(3, "i3", 3), node.run("table export orders").assertSucceeded());
+    }
+
+    @Test
+    void aDiffNeedsItsEnd() {
+        ToolCluster.tool("table diff orders --since-slot 1 --from", node.directory().toString())
+                .assertFailed(2, "give --until or --until-slot");
+    }
+
+    @Test
     void anExchangeThatSpansTwoUpdatesIsRefusedBeforeTheFirst() throws IOException {
         putOrder(0, "i0", 0);
         node.importText("orders", linesOf(id -> line(id, "i" + id, 0))).assertSucceeded();

@@ -89,6 +89,28 @@ class TableRowsTest extends ToolTestBase {
         node.run("table get wide", place + "}").assertFailed(1, "exactly the fields [place, number, flag, id, time");
     }
 
+    sealed interface Shape {
+        record Circle(int radius) implements Shape {}
+    }
+
+    record Drawing(Shape shape, Mailbox owner) {}
+
+    @Test
+    void putRefusesAnUnknownKindAndArgumentsThatTheLocaleHasDamaged() {
+        Table<Integer, Drawing> drawings = Table.of("drawings", Integer.class, Drawing.class);
+        node.put(drawings, 1, new Drawing(new Shape.Circle(1), new Mailbox("a")));
+        String value = "{\"shape\":{\"@type\":\"Circle\",\"radius\":2},\"owner\":{\"address\":\"b\"}}";
+
+        node.run("table put drawings 2", value.replace("Circle", "Cirlce")).assertFailed(1, "with one of [Circle]");
+        node.run("table put drawings 2", value.replace("\"@type\":\"Circle\",", "")).assertFailed(1, "with one of [Circle]");
+        node.run("table put drawings 2", value.replace("{\"address\":\"b\"}", "[\"x\",1]")).assertFailed(1, "the field owner must be");
+        node.run("table put drawings 2", value.replace("\"b\"", "\"\ufffd\"")).assertFailed(1, "set LC_ALL=C.UTF-8");
+        node.run("table get drawings", "\ufffd").assertFailed(1, "set LC_ALL=C.UTF-8");
+        node.run("table put drawings 2", value).assertSucceeded();
+
+        assertEquals(new Shape.Circle(2), node.tables().read(rows -> rows.get(drawings, 2)).orElseThrow().shape());
+    }
+
     @Test
     void aScanOfTextsHasAPrefixAStartAndALimit() {
         Table<String, String> words = Table.of("words", String.class, Codec.STRING);
@@ -117,6 +139,7 @@ class TableRowsTest extends ToolTestBase {
             assertEquals("OK\n", node.replace("orders 1", json("c", 6)).assertSucceeded());
             node.run("table put orders 3", json("a", 7)).assertSucceeded();
             node.run("table delete orders 2 --if-" + node.run("table get orders 2").err().strip()).assertSucceeded();
+            node.run("table delete orders 1 --if-version 999").assertFailed(1, "has another version than 999");
         } finally {
             audit.detachAppender(events);
             audit.setLevel(level);
@@ -129,10 +152,10 @@ class TableRowsTest extends ToolTestBase {
                         .toList()));
         assertEquals(2, node.tables().<Long>read(rows -> rows.scan(BY_STATE).stream().count()));
         assertLinesMatch(
-                Stream.of("put orders 1", "put orders 3", "delete orders 2")
+                Stream.of("put orders 1", "put orders 3", "delete orders 2", "delete orders 1")
                         .flatMap(change -> Stream.of(
                                 "n1: .*127.0.0.1.* requests an update of tables: " + change,
-                                "the update of .* has committed in slot \\d+")),
+                                "the update of .* has " + (change.equals("delete orders 1") ? "had no effect" : "committed") + " in slot \\d+")),
                 events.list.stream().map(ILoggingEvent::getFormattedMessage).filter(text -> text.contains("update")));
     }
 

@@ -24,6 +24,11 @@ public interface MachineServices {
         return false;
     }
 
+    /** Returns whether a valid command of tables has changed anything, given its result. */
+    default boolean hasWritten(byte[] command, byte[] result) {
+        return false;
+    }
+
     /** Returns why a remote client must not submit this command, or null. Never blocks. */
     default @Nullable String refusalOfClient(byte[] command) {
         return null;

@@ -13,10 +13,13 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,7 @@ public final class PastSources {
     record Start(PastSource source, long slot) {}
 
     private final List<PastSource> sources;
+    private final IdentityHashMap<PastSource, TreeMap<Long, Mark>> firstMarks = new IdentityHashMap<>();
 
     /** Oldest first. */
     private final List<Start> starts;
@@ -151,11 +155,21 @@ public final class PastSources {
             return Optional.empty();
         }
         return sources.stream()
-                .flatMap(source -> source.times().stream()
-                        .filter(mark -> mark.slot() >= slot)
-                        .limit(1))
-                .map(PastSources::timeOf)
+                .map(source -> firstMarks.computeIfAbsent(source, PastSources::firstMarksOf))
+                .flatMap(marks -> Stream.ofNullable(marks.ceilingEntry(slot)))
+                .map(entry -> timeOf(entry.getValue()))
                 .min(Comparator.naturalOrder());
+    }
+
+    /** Returns the marks that are higher than all earlier ones, by their slots. */
+    private static TreeMap<Long, Mark> firstMarksOf(PastSource source) {
+        TreeMap<Long, Mark> marks = new TreeMap<>();
+        for (Mark mark : source.times()) {
+            if (marks.ceilingKey(mark.slot()) == null) {
+                marks.put(mark.slot(), mark);
+            }
+        }
+        return marks;
     }
 
     private static Instant timeOf(Mark mark) {

@@ -137,6 +137,7 @@ public final class RemoteUpdate {
 
     /** Takes the failure of a read. No run may be in flight. */
     public synchronized void onReadFailure(RuntimeException failure) {
+        call.stage = UpdateCall.Stage.QUEUED;
         if (failure instanceof PaxosException known && known.isTransient() && !(known instanceof NodeClosedException)) {
             call.refusal = new Outcome.Refused(Outcome.Reason.NO_LEADER, String.valueOf(failure.getMessage()));
         } else {
@@ -149,7 +150,7 @@ public final class RemoteUpdate {
         Outcome.Refused refusal = call.refusal;
         if (call.mayTakeEffect()) {
             end(new CallEnd.Unknown("the update was sent, but " + cause));
-        } else if (refusal != null && call.losses == 0) {
+        } else if (refusal != null && call.losses == 0 && call.stage != UpdateCall.Stage.RUNNING) {
             end(new CallEnd.Refused(refusal.reason(), refusal.detail()));
         } else {
             String losses = call.losses == 0 ? "" : "it has lost " + call.losses + " conflicts, and ";

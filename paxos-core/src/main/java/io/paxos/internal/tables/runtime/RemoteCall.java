@@ -32,6 +32,11 @@ final class RemoteCall implements Runnable {
     /** A call that waits for its turn runs after this time anyway, because only a command ends an expired turn. */
     private static final long TURN_WAIT_MILLIS_MAX = 100;
 
+    /** After its timeout, a call whose function does not run has this long to end by itself. */
+    private static final long GRACE_MILLIS = 1_000;
+
+    private static final long NOT_RUNNING = Long.MAX_VALUE;
+
     private final RemoteWriter writer;
     private final int number = ThreadLocalRandom.current().nextInt(BatchSender.REMOTE_NUMBER_MIN, Integer.MAX_VALUE);
     private final RemoteUpdate update;
@@ -41,7 +46,9 @@ final class RemoteCall implements Runnable {
     private final AtomicReference<BusyRows.@Nullable CallerLine> line = new AtomicReference<>();
     private final AtomicBoolean hasPlace = new AtomicBoolean();
     private final AtomicBoolean isReported = new AtomicBoolean();
-    private volatile long functionBeginMillis;
+
+    /** The time at which the running function began, or {@link #NOT_RUNNING}. */
+    private volatile long functionBeginMillis = NOT_RUNNING;
 
     // Only the call's own thread uses these fields.
 
@@ -83,6 +90,7 @@ final class RemoteCall implements Runnable {
     void giveUp(String cause) {
         update.giveUp(cause);
         if (!isReported.getAndSet(true)) {
+            writer.onEnded(this);
             onEnd.run();
         }
     }
@@ -93,15 +101,17 @@ final class RemoteCall implements Runnable {
         giveUp(refusal.detail());
     }
 
-    /** Called by the timer while the function runs. Returns whether the call needs no further check. */
-    boolean checkFunction(long nowMillis) {
-        if (nowMillis - functionBeginMillis >= UpdateRunner.SLOW_MILLIS) {
+    /** Called by the timer. Returns whether the call needs no further check. */
+    boolean check(long nowMillis) {
+        boolean isSlow = functionBeginMillis <= nowMillis - UpdateRunner.SLOW_MILLIS;
+        if (isSlow) {
             leaveLine();
             leavePlace();
         }
-        boolean isLate = update.millisLeft(nowMillis) <= 0;
+        boolean isLate = update.millisLeft(nowMillis) <= (isSlow ? 0 : -GRACE_MILLIS);
         if (isLate) { // A callback of the future may block.
-            Thread.startVirtualThread(() -> giveUp("its function was still running"));
+            RemoteWriter.startPlatformThread(
+                    () -> giveUp(isSlow ? "its function was still running" : "its thread has not run in time"));
         }
         return isLate;
     }
@@ -136,7 +146,7 @@ final class RemoteCall implements Runnable {
         try (RemoteRows state = writer.reader.open(ReadLevel.LOCAL, () -> timeoutUpTo(QUERY_MILLIS_MAX))) {
             awaitTurn();
             hasPlace.set(writer.places.tryAcquire(millisLeft(), TimeUnit.MILLISECONDS));
-            command = millisLeft() > 0 ? runIn(state) : null;
+            command = millisLeft() > 0 && !update.hasEnded() ? runIn(state) : null;
         } catch (RuntimeException failed) {
             update.onReadFailure(failed);
             return true;
@@ -173,9 +183,8 @@ final class RemoteCall implements Runnable {
         boolean headsLine = line.get() != null;
         onState.accept(state);
         functionBeginMillis = UpdateRunner.nowMillis();
-        writer.onFunctionBegun(this);
         UpdateRecord run = update.run(state, settings.commandBytesMax());
-        writer.onFunctionReturned(this);
+        functionBeginMillis = NOT_RUNNING;
         var _ = Thread.interrupted(); // A function must not end its own call in this way.
         RuntimeException failure = state.failure();
         if (failure != null) {

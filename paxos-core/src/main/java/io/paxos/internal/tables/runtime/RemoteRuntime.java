@@ -84,6 +84,7 @@ public final class RemoteRuntime implements TableAccess {
             call.complete();
         });
         if (isAdmitted) {
+            writer.onStarted(remote);
             Thread.ofVirtual().name("paxos-client-tables").start(remote);
         } else {
             String detail = "this client has its maximum of " + UpdateBatcher.CALLS_MAX + " updates in progress";

@@ -25,14 +25,14 @@ public final class RemoteWriter {
     static final int RUNNING_MAX = 256;
 
     private static final Executor AT_NEXT_CHECK =
-            CompletableFuture.delayedExecutor(UpdateRunner.SLOW_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
+            CompletableFuture.delayedExecutor(UpdateRunner.SLOW_MILLIS, TimeUnit.MILLISECONDS, RemoteWriter::startPlatformThread);
 
     final MemberLink link;
     final RemoteReader reader;
     final BusyRows busyRows = new BusyRows();
     final Semaphore places = new Semaphore(RUNNING_MAX, true);
 
-    /** The calls whose function runs. While there are any, a timer checks them. */
+    /** The calls that have not ended. While there are any, a timer checks them. */
     private final Set<RemoteCall> running = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean isCheckDue = new AtomicBoolean();
@@ -60,12 +60,17 @@ public final class RemoteWriter {
         return call.end();
     }
 
-    void onFunctionBegun(RemoteCall call) {
+    /** Virtual threads get no time slices, so functions that compute would keep the timer from running. */
+    static void startPlatformThread(Runnable task) {
+        Thread.ofPlatform().daemon().name("paxos-client-tables-timer").start(task);
+    }
+
+    void onStarted(RemoteCall call) {
         running.add(call);
         scheduleCheck();
     }
 
-    void onFunctionReturned(RemoteCall call) {
+    void onEnded(RemoteCall call) {
         running.remove(call);
     }
 
@@ -77,7 +82,7 @@ public final class RemoteWriter {
 
     private void check() {
         long nowMillis = UpdateRunner.nowMillis();
-        running.removeIf(call -> call.checkFunction(nowMillis));
+        running.removeIf(call -> call.check(nowMillis));
         isCheckDue.set(false);
         if (!running.isEmpty()) {
             scheduleCheck();

@@ -5,6 +5,9 @@ import io.paxos.Metric;
 import io.paxos.internal.facade.node.MachineServices;
 import io.paxos.internal.tables.remote.TableSettings;
 import io.paxos.internal.tables.state.TableReplica;
+import io.paxos.internal.tables.state.UpdateBatchCodec;
+import io.paxos.internal.tables.state.UpdateRecord;
+import io.paxos.internal.tables.state.UpdateVerdict;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -39,6 +42,13 @@ final class TableServices implements MachineServices {
     @Override
     public boolean hasTables() {
         return true;
+    }
+
+    /** A function that has thrown commits too, but only its reads. */
+    @Override
+    public boolean hasWritten(byte[] command, byte[] result) {
+        return UpdateVerdict.decode(result).stream().anyMatch(verdict -> verdict.kind() == UpdateVerdict.Kind.COMMITTED)
+                && UpdateBatchCodec.decode(command).updates().stream().anyMatch(UpdateRecord::hasEffect);
     }
 
     /** The batch of a member carries a budget, so a client that sent one could lower the quota. */

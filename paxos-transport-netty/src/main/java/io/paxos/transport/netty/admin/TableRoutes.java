@@ -76,7 +76,7 @@ final class TableRoutes {
         AUDIT.info("{}: {} requests an update of tables: {}", node.node(), client, description);
         return node.execute(command, TIMEOUT).thenApply(outcome -> switch (outcome) {
             case Outcome.Done done -> {
-                boolean hasCommitted = done.result().length > 0 && done.result()[0] == 0;
+                boolean hasCommitted = RunningServers.of(node).machineServices().hasWritten(command, done.result());
                 long slot = done.position().slot();
                 String effect = hasCommitted ? "has committed" : "has had no effect";
                 AUDIT.info("the update of {} {} in slot {}", client, effect, slot);
