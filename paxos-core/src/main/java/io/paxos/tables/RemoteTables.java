@@ -50,7 +50,9 @@ final class RemoteTables implements MachineServices {
             return false;
         } catch (PaxosException failed) {
             if (nextCheck == null) {
-                LOG.warn("the workers of this client take no items, because its build is refused: {}", failed.getMessage());
+                LOG.warn(
+                        "the workers of this client take no items, because its build is refused: {}",
+                        failed.getMessage());
             }
             nextCheck = new WaitLimit(RECHECK_INTERVAL);
             return true;

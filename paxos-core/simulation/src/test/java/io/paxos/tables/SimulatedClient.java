@@ -188,7 +188,8 @@ final class SimulatedClient implements SimulatedCaller {
 
         private void onOutcome(CommandOutcome outcome) {
             boolean pauses = remote.onOutcome(SimulatedTables.translate(draws(40) ? outcome.withoutResult() : outcome));
-            continueAfter(pauses ? PAUSE_MICROS : 1);
+            long turnWaitMicros = remote.hasAskedForTurn() ? random.nextLong(1, 100_000) : 1;
+            continueAfter(pauses ? PAUSE_MICROS : turnWaitMicros);
         }
 
         void continueAfter(long micros) {

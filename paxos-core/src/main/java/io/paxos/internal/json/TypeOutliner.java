@@ -187,7 +187,9 @@ final class TypeOutliner {
             boolean isListed = kinds.size() <= CONSTANTS_MAX && !type.isAnnotationPresent(JsonSubTypes.class);
             return Stream.concat(
                             Stream.of(AnnotationRules.KIND_FIELD),
-                            kinds.stream().filter(_ -> isListed).map(kind -> TypeOutline.KIND + AnnotationRules.kindNameOf(kind)))
+                            kinds.stream()
+                                    .filter(_ -> isListed)
+                                    .map(kind -> TypeOutline.KIND + AnnotationRules.kindNameOf(kind)))
                     .toList();
         }
         return AnnotationRules.withSupertypes(type)

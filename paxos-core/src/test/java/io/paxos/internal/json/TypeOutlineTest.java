@@ -63,7 +63,8 @@ final class TypeOutlineTest {
         for (Jackson jackson : List.of(JsonSamples.JACKSON_2, JsonSamples.JACKSON_3)) {
             assertEquals(
                     "object(order_id: UUID, state[was]: enum[new], rank: int,"
-                            + " payments: map of list of object(number: String, cents: long),"
+                            + " payments: map of list of object[@type, @type=Card, @type=Cash]"
+                            + "(number: String, cents: long),"
                             + " wallet: object(opened: Instant), extra: any, parts: list of any)",
                     print(new TableJson<>(Order.class, List.of(jackson)).outline()));
         }

@@ -84,8 +84,7 @@ final class AdminLink implements MemberLink {
             case "TRYAGAIN" -> new Outcome.Refused(Outcome.Reason.NO_LEADER, detail);
             case "NOPERM" -> new Outcome.Refused(Outcome.Reason.INVALID, "rows need the admin secret: " + detail);
             case "ERR" -> new Outcome.Refused(Outcome.Reason.INVALID, detail);
-            default ->
-                new Outcome.Refused(Outcome.Reason.INVALID, detail + "; the node needs library 0.7.0 or later");
+            default -> new Outcome.Refused(Outcome.Reason.INVALID, detail + "; the node needs library 0.7.0 or later");
         };
     }
 }

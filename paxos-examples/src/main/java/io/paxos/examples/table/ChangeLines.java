@@ -76,7 +76,8 @@ final class ChangeLines {
     private boolean isSelected(KnownTable table, byte[] rowKey) {
         return tableName == null
                 || (table.catalog().names().contains(tableName)
-                        && (key == null || Arrays.equals(table.keyWith(table.keys().parse(key, List.of())), rowKey)));
+                        && (key == null
+                                || Arrays.equals(table.keyWith(table.keys().parse(key, List.of())), rowKey)));
     }
 
     void flush() throws IOException {

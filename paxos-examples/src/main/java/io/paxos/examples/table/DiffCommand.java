@@ -110,6 +110,8 @@ final class DiffCommand extends Subcommand implements Callable<Integer> {
     }
 
     private static String contentOf(KnownTable table, byte @Nullable [] value) {
-        return value == null ? RowLines.ABSENT : RowLines.formatContent(value, table.catalog().row());
+        return value == null
+                ? RowLines.ABSENT
+                : RowLines.formatContent(value, table.catalog().row());
     }
 }

@@ -107,7 +107,8 @@ final class ImportCheck {
         spool.forEachPage(PAGE_ROWS, _ -> true, page -> {
             page.forEach(each -> uniqueSpansOf(table, each).values().forEach(state::expect));
             page.forEach(each -> uniqueSpansOf(table, each)
-                    .forEach((index, span) -> compare(table, each, index, state.scan(span, false).next())));
+                    .forEach((index, span) ->
+                            compare(table, each, index, state.scan(span, false).next())));
             progress.add(page.size());
         });
         requireHoldersFirst();
@@ -132,10 +133,14 @@ final class ImportCheck {
             return;
         }
         Integer holderLine = lineByHash.get(hashOf(holder));
+        if (holderLine == null && !each.condition().isEmpty()) {
+            return; // The write names and skips it, like a row that was changed again.
+        }
         if (holderLine == null) {
             throw refusal(
                     each.line(),
-                    table.describe(holder) + " has the same values in " + table.catalog().describe(index.definition()));
+                    table.describe(holder) + " has the same values in "
+                            + table.catalog().describe(index.definition()) + "; change or delete that row first");
         }
         late.set(each.line());
         holders.computeIfAbsent(each.line(), _ -> new ArrayList<>()).add(holderLine);

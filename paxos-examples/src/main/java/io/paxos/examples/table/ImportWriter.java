@@ -91,7 +91,8 @@ final class ImportWriter {
     }
 
     /** A row that was changed again keeps its unique values. A line with a condition that needs them is skipped too. */
-    private List<RowSpool.NumberedRow> withoutLineOf(KnownTable.DuplicateValues taken, List<RowSpool.NumberedRow> page) {
+    private List<RowSpool.NumberedRow> withoutLineOf(
+            KnownTable.DuplicateValues taken, List<RowSpool.NumberedRow> page) {
         RowSpool.NumberedRow refused = page.stream()
                 .filter(each -> Arrays.equals(each.row().key(), taken.rowKey))
                 .findFirst()
@@ -146,6 +147,7 @@ final class ImportWriter {
         }
         var lines = new RowLines(checked);
         String present = lines.contentOf(update.get(each.row().key()));
-        return present.equals(each.condition()) || present.equals(lines.contentOf(each.row().value()));
+        return present.equals(each.condition())
+                || present.equals(lines.contentOf(each.row().value()));
     }
 }

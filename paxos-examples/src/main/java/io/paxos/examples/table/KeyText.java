@@ -55,8 +55,7 @@ record KeyText(String type, SequencedMap<String, KeyText> parts) {
         if (SHAPES.containsKey(type)) {
             return new KeyText(type, parts);
         }
-        checkArgument(
-                type.startsWith("(") && type.endsWith(")") && depth < DEPTH_MAX, "no key has the type " + type);
+        checkArgument(type.startsWith("(") && type.endsWith(")") && depth < DEPTH_MAX, "no key has the type " + type);
         for (String part : split(type.substring(1, type.length() - 1))) {
             int space = part.lastIndexOf(' ');
             checkArgument(space > 0, "no key has the type " + type);
@@ -150,7 +149,10 @@ record KeyText(String type, SequencedMap<String, KeyText> parts) {
     }
 
     private JsonSlice parseRecord(String argument) {
-        checkArgument(argument.strip().startsWith("{"), "the key " + type + " must be a JSON object");
+        checkArgument(
+                argument.matches("(?s)\\s*+\\{\\s*+[\"}].*"),
+                "the key " + type
+                        + " must be a JSON object; put it into single quotes, so that the shell keeps the double ones");
         return JsonTexts.parse(argument);
     }
 

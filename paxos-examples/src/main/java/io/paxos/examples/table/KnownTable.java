@@ -52,6 +52,7 @@ record KnownTable(byte[] prefix, KeyText keys, Catalog catalog) implements Index
 
     /** @throws IllegalArgumentException if there is no such table */
     static KnownTable require(RowSource rows, String name) {
+        KeyText.requireDecoded(name);
         return find(rows, name)
                 .orElseThrow(() -> new IllegalArgumentException("there is no table " + name + "; the tables are "
                         + all(rows).stream().map(KnownTable::name).toList()));
@@ -95,7 +96,9 @@ record KnownTable(byte[] prefix, KeyText keys, Catalog catalog) implements Index
                         other.keyConstants(),
                         other.row(),
                         other.retired(),
-                        other.indexes().stream().filter(StoredIndex::isMaintained).toList())
+                        other.indexes().stream()
+                                .filter(StoredIndex::isMaintained)
+                                .toList())
                 .withState(_ -> true, StoredIndex.State.READY);
         return new KnownTable(catalog.prefix(), keys, catalog);
     }
@@ -137,7 +140,8 @@ record KnownTable(byte[] prefix, KeyText keys, Catalog catalog) implements Index
                 throw new IllegalArgumentException(catalog.describe(definition)
                         + " cannot hold the row, because a field is missing, too long, or not converted");
             }
-            TextRule broken = definition.hasTextRules() ? definition.findBrokenRule(value).orElse(null) : null;
+            TextRule broken =
+                    definition.hasTextRules() ? definition.findBrokenRule(value).orElse(null) : null;
             if (broken != null) {
                 throw new IllegalArgumentException(
                         catalog.describe(definition) + " holds only texts " + broken.description());

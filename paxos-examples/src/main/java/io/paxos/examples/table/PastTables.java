@@ -48,8 +48,7 @@ final class PastTables implements StateMachine {
 
     private final TableReplica replica = new TableReplica(Runtime.getRuntime().maxMemory());
     private final ReadCaptures reads = new ReadCaptures(replica, Long.MAX_VALUE);
-    private final TableQueries queries =
-            new TableQueries(replica, reads, () -> new TableSettings(0, false, 0, 0), 0);
+    private final TableQueries queries = new TableQueries(replica, reads, () -> new TableSettings(0, false, 0, 0), 0);
     private final BiConsumer<List<ChangesAnswer.RowChange>, RowSource> onChanges;
     private volatile boolean hasForeignCommand;
 
@@ -82,19 +81,21 @@ final class PastTables implements StateMachine {
         Level level = logger.getLevel();
         logger.setLevel(Level.OFF); // The lines of this node would seem to be those of the cluster.
         try (var cluster = TestCluster.builder(() -> machine)
-                .voters(1)
-                .configure(builder -> builder.cluster(CLUSTER))
-                .timeout(REPLAY_TIMEOUT)
-                .build();
+                        .voters(1)
+                        .configure(builder -> builder.cluster(CLUSTER))
+                        .timeout(REPLAY_TIMEOUT)
+                        .build();
                 var _ = ClosedAtExit.of(cluster::close)) {
             Backup.restore(state, cluster.directory(1), new ClusterId(CLUSTER), new NodeId(1));
             cluster.startAll();
             PaxosNode node = cluster.node(1);
-            var _ = node.read(ReadLevel.LINEARIZABLE, () -> true, REPLAY_TIMEOUT).join();
+            var _ = node.read(ReadLevel.LINEARIZABLE, () -> true, REPLAY_TIMEOUT)
+                    .join();
             checkIo(!machine.hasForeignCommand, "the log has the commands of another state machine than TableMachine");
             return ReachedTables.run(machine.linkAt(state.slot()), task);
         } catch (PaxosException | CompletionException failed) {
-            throw new OperatorException("cannot load the tables: " + Futures.causeOf(failed).getMessage());
+            throw new OperatorException(
+                    "cannot load the tables: " + Futures.causeOf(failed).getMessage());
         } finally {
             logger.setLevel(level);
         }

@@ -96,8 +96,9 @@ final class ReachedTables {
             case CallEnd.TimedOut timedOut ->
                 throw CallFailures.refusal(Outcome.Reason.NO_LEADER, "the update had no effect: " + timedOut.detail());
             case CallEnd.Full _ ->
-                throw new IllegalArgumentException(
-                        "the update would exceed " + usage(List.of()).usage().budgets().describeQuota());
+                throw new IllegalArgumentException("the update would exceed "
+                        + usage(List.of()).usage().budgets().describeQuota()
+                        + "; delete rows, or raise that node's heap or bytesMax");
         }
     }
 }

@@ -17,13 +17,17 @@ final class RowOutput implements Flushable {
     private final OutputStream buffered;
 
     RowOutput(OutputStream target) {
-        this.buffered = new BufferedOutputStream(new FilterOutputStream(target) {
-            @Override
-            public void write(byte[] bytes, int offset, int length) throws IOException {
-                target.write(bytes, offset, length);
-                checkIo(!(target instanceof PrintStream stream && stream.checkError()), "the output is closed or full");
-            }
-        }, 64 << 10);
+        this.buffered = new BufferedOutputStream(
+                new FilterOutputStream(target) {
+                    @Override
+                    public void write(byte[] bytes, int offset, int length) throws IOException {
+                        target.write(bytes, offset, length);
+                        checkIo(
+                                !(target instanceof PrintStream stream && stream.checkError()),
+                                "the output is closed or full");
+                    }
+                },
+                64 << 10);
     }
 
     void println(String line) throws IOException {

@@ -11,6 +11,7 @@ import io.paxos.internal.tables.catalog.FieldForm;
 import io.paxos.internal.tables.catalog.StoredField;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,18 +52,41 @@ final class RowText {
 
     /** Refuses a part of a row, because its missing fields would be lost. Both rows are in their stored form. */
     static void requireWhole(JsonSlice next, JsonSlice present, Catalog catalog) {
-        FieldForm row = catalog.row();
-        if (!next.isObject() || !present.isObject() || !kindOf(next, row).equals(kindOf(present, row))) {
+        List<String> missing = new ArrayList<>();
+        addMissing(next, present, catalog.row(), "", "", catalog.retired(), missing);
+        checkArgument(missing.isEmpty(), "put replaces the whole row, but the value lacks the fields " + missing);
+    }
+
+    /** @param stored the path of both objects in the stored names, with a final dot unless they are rows */
+    private static void addMissing(
+            JsonSlice next,
+            JsonSlice present,
+            FieldForm form,
+            String stored,
+            String shown,
+            List<String> retired,
+            List<String> missing) {
+        if (!next.isObject()
+                || !present.isObject()
+                || !form.types().contains(TypeOutline.OBJECT)
+                || !kindOf(next, form).equals(kindOf(present, form))) {
             return;
         }
-        Set<String> given = next.members().keySet().stream().map(RowText::baseOf).collect(Collectors.toSet());
-        List<String> missing = present.members().keySet().stream()
-                .map(RowText::baseOf)
-                .filter(name -> !given.contains(name) && !catalog.retired().contains(name))
-                .flatMap(name -> row.fieldNamed(name).stream())
-                .map(RowText::shownName)
-                .toList();
-        checkArgument(missing.isEmpty(), "put replaces the whole row, but the value lacks the fields " + missing);
+        Map<String, JsonSlice> given = next.members();
+        Set<String> givenFields = given.keySet().stream().map(RowText::baseOf).collect(Collectors.toSet());
+        present.members().forEach((name, value) -> {
+            StoredField field = form.fieldNamed(baseOf(name)).orElse(null);
+            JsonSlice replacement = given.get(name);
+            if (field == null || retired.contains(stored + baseOf(name))) {
+                return;
+            }
+            if (!givenFields.contains(baseOf(name))) {
+                missing.add(shown + shownName(field));
+            } else if (replacement != null) {
+                String path = shown + shownName(field) + ".";
+                addMissing(replacement, value, field.forms().getLast(), stored + name + ".", path, retired, missing);
+            }
+        });
     }
 
     private static List<String> kindOf(JsonSlice object, FieldForm form) {
@@ -136,7 +160,9 @@ final class RowText {
             JsonTexts.append(out, value, depth);
             return;
         }
-        String newBase = direction == Direction.TO_SHOWN ? field.names().getLast() : field.names().getFirst();
+        String newBase = direction == Direction.TO_SHOWN
+                ? field.names().getLast()
+                : field.names().getFirst();
         JsonTexts.appendName(out, newBase + name.substring(base.length()));
         FieldForm form = field.forms().get(number - 1);
         append(value, form, form.types(), fieldPath, depth);
@@ -165,7 +191,8 @@ final class RowText {
     }
 
     private void requireOutsideSchema(String name, JsonSlice value, FieldForm object, String path) {
-        boolean isAllowed = namesKind(name, value, object) || object.types().getLast().endsWith(TypeOutline.ANY);
+        boolean isAllowed =
+                namesKind(name, value, object) || object.types().getLast().endsWith(TypeOutline.ANY);
         if (direction == Direction.TO_STORED && !isAllowed) {
             throw new IllegalArgumentException("the table has no field " + path + "; it has "
                     + object.fields().stream().map(RowText::shownName).toList());
@@ -178,7 +205,8 @@ final class RowText {
                     .map(type -> type.equals(TypeOutline.ENUM) ? "one of " + form.constants() : "of the type " + type)
                     .collect(Collectors.joining(", or "));
             throw new IllegalArgumentException((path.isEmpty() ? "the value" : "the field " + path) + " must be "
-                    + expected + (value.isNull() ? ", and not null" : ""));
+                    + expected + (value.isNull() ? ", and not null" : "")
+                    + (types.contains("Instant") ? ", such as \"2027-01-05T12:33:00Z\"" : ""));
         }
     }
 
@@ -191,16 +219,21 @@ final class RowText {
             return !canBePrimitive || form.constants().contains(FieldForm.NULL);
         }
         if (type.equals(TypeOutline.OBJECT)) { // A sealed type stores an enum as its name and its value.
-            return !form.constants().isEmpty() && value.isArray() && value.elements().size() == 2 && isKind(value.elements().getFirst(), form);
+            return !form.constants().isEmpty()
+                    && value.isArray()
+                    && value.elements().size() == 2
+                    && isKind(value.elements().getFirst(), form);
         }
         if (type.equals(TypeOutline.ENUM)) {
-            return value.isText() && (form.constants().isEmpty() || form.constants().contains(value.content()));
+            return value.isText()
+                    && (form.constants().isEmpty() || form.constants().contains(value.content()));
         }
         return !type.startsWith(TypeOutline.LIST) && !type.startsWith(TypeOutline.MAP) && ScalarTexts.fits(type, value);
     }
 
     private static String shownName(StoredField field) {
-        return field.names().getLast() + (field.forms().size() > 1 ? "@" + field.forms().size() : "");
+        return field.names().getLast()
+                + (field.forms().size() > 1 ? "@" + field.forms().size() : "");
     }
 
     /** Describes the present type of a field or row on one line. */
@@ -213,7 +246,8 @@ final class RowText {
                 ? type
                 : type.substring(0, type.length() - TypeOutline.OBJECT.length())
                         + form.fields().stream()
-                                .map(field -> shownName(field) + ": " + describe(field.forms().getLast()))
+                                .map(field -> shownName(field) + ": "
+                                        + describe(field.forms().getLast()))
                                 .collect(Collectors.joining(", ", "{", "}"));
     }
 }

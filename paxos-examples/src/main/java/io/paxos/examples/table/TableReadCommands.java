@@ -38,7 +38,8 @@ final class TableReadCommands {
             return source.run(err(), tables -> {
                 List<String> lines = new ArrayList<>();
                 for (KnownTable table : tables.read(KnownTable::all)) {
-                    describe(table, tables.usage(List.of(table.prefix())).sizes().getFirst(), lines);
+                    describe(
+                            table, tables.usage(List.of(table.prefix())).sizes().getFirst(), lines);
                 }
                 TableUsage usage = tables.usage(List.of()).usage();
                 long quotaBytes = usage.budgets().quotaBytes();
@@ -120,7 +121,8 @@ final class TableReadCommands {
                     KnownTable table = KnownTable.require(state, name);
                     byte[] start = prefix == null
                             ? table.prefix()
-                            : table.keyWith(table.keys().parsePrefix(prefix, table.catalog().keyConstants()));
+                            : table.keyWith(table.keys()
+                                    .parsePrefix(prefix, table.catalog().keyConstants()));
                     KeySpan span = KeySpan.startingWith(start);
                     RowSource.Cursor rows = state.scan(after == null ? span : span.after(table.keyOf(after)), false);
                     long count = copy(table, rows, limit, new RowOutput(System.out), new RowProgress(err(), "printed"));

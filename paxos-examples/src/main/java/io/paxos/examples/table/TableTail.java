@@ -123,15 +123,19 @@ public final class TableTail {
         Instant start = since == null ? null : PastOptions.parseTime("--since", since);
         PastState all = PastState.of(sources.toArray(Path[]::new));
         err.println(all.describeReach());
-        boolean startsLater = start != null && all.timeOf(all.firstSlot()).filter(start::isAfter).isPresent();
-        long first = 1 + (startsLater ? all.before(Objects.requireNonNull(start)).slot() : all.firstSlot());
+        boolean startsLater = start != null
+                && all.timeOf(all.firstSlot()).filter(start::isAfter).isPresent();
+        long first =
+                1 + (startsLater ? all.before(Objects.requireNonNull(start)).slot() : all.firstSlot());
         LongFunction<String> times = slot -> all.timeOf(slot).map(TIME::format).orElse("-");
         var failure = new AtomicReference<@Nullable Exception>();
         return PastTables.run(
                 all.replayingFrom(first),
                 (changes, state) -> {
                     try {
-                        if (failure.get() == null && !changes.isEmpty() && changes.getFirst().slot() >= first) {
+                        if (failure.get() == null
+                                && !changes.isEmpty()
+                                && changes.getFirst().slot() >= first) {
                             lines.forgetTables();
                             lines.print(changes, state, times);
                         }

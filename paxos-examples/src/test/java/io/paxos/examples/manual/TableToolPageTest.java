@@ -52,27 +52,34 @@ class TableToolPageTest {
 
             String java = "java -XX:TieredStopAtLevel=1 -Dlogback.configurationFile=logback.xml ";
             shell.run("set -e; paxos-kv() { " + java + Main.class.getName() + " \"$@\"; }");
-            shell.run(blocks.get(0).replace("http://127.0.0.1:8001", node.url())
+            shell.run(blocks.get(0)
+                    .replace("http://127.0.0.1:8001", node.url())
                     .replace("data/n1", node.directory().toString()));
             shell.run(blocks.get(1));
             shell.run(blocks.get(2).replaceFirst("START=.*", "START=" + start).replaceFirst("END=.*", "END=" + end));
             shell.run(blocks.get(3));
             String summary = shell.run(blocks.get(4));
 
-            Instant firstDamage = Instant.parse(shell.run("grep -m 1 EXPIRED changes.txt").split(" ", 2)[0]);
+            Instant firstDamage =
+                    Instant.parse(shell.run("grep -m 1 EXPIRED changes.txt").split(" ", 2)[0]);
             assertTrue(firstDamage.isAfter(start) && firstDamage.isBefore(end), firstDamage::toString);
             assertEquals("imported 3,001 rows into orders, and skipped 2\n", summary);
             assertEquals(summary, shell.run(blocks.get(4)));
             assertTrue(shell.logs().contains("3,000 rows were changed, 2 inserted and 1 deleted"), shell::logs);
             assertTrue(shell.logs().contains("line 10: the row 7 of orders was changed again"), shell::logs);
-            assertEquals(expected, tables.read(rows -> rows.scan(BY_STATUS).stream()
-                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
+            assertEquals(
+                    expected,
+                    tables.read(rows -> rows.scan(BY_STATUS).stream()
+                            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
         }
     }
 
     private static Map<Integer, Sale> put(Tables tables, int from, int to, String status) {
         Map<Integer, Sale> written = new HashMap<>();
-        for (List<Integer> ids : IntStream.range(from, to).boxed().gather(Gatherers.windowFixed(500)).toList()) {
+        for (List<Integer> ids : IntStream.range(from, to)
+                .boxed()
+                .gather(Gatherers.windowFixed(500))
+                .toList()) {
             written.putAll(tables.update(rows -> ids.stream()
                     .collect(Collectors.toMap(id -> id, id -> rows.put(ORDERS, id, new Sale(status, id))))));
         }

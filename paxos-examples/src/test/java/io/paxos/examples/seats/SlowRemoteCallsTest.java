@@ -65,7 +65,8 @@ class SlowRemoteCallsTest {
     void aHangingFunctionEndsAtItsTimeoutAndNeverCommits() {
         Tables impatient = remote.withTimeout(Duration.ofMillis(500));
 
-        TableException late = assertThrows(TableException.class, () -> impatient.update(rows -> add(rows) + release.join()));
+        TableException late =
+                assertThrows(TableException.class, () -> impatient.update(rows -> add(rows) + release.join()));
         release.complete(0L);
 
         assertFalse(late.mayHaveBeenApplied());
@@ -76,10 +77,12 @@ class SlowRemoteCallsTest {
     void anInterruptEndsTheCallAndStays() {
         Thread caller = Thread.currentThread();
 
-        TableException ended = assertThrows(TableException.class, () -> remote.update(_ -> {
-            caller.interrupt();
-            return release.join();
-        }));
+        TableException ended = assertThrows(
+                TableException.class,
+                () -> remote.update(_ -> {
+                    caller.interrupt();
+                    return release.join();
+                }));
 
         assertTrue(Thread.interrupted());
         assertTrue(ended.getMessage().contains("the caller was interrupted"), ended.getMessage());
@@ -93,7 +96,8 @@ class SlowRemoteCallsTest {
             if (runs.incrementAndGet() > 1) {
                 return release.join();
             }
-            CompletableFuture.runAsync(() -> member.update(SlowRemoteCallsTest::add)).join();
+            CompletableFuture.runAsync(() -> member.update(SlowRemoteCallsTest::add))
+                    .join();
             return result;
         });
         served.cluster.await("the second run", () -> runs.get() == 2);
@@ -112,7 +116,9 @@ class SlowRemoteCallsTest {
             for (PaxosNode node : served.cluster.nodes()) {
                 var _ = node.read(ReadLevel.LOCAL, () -> {
                     paused.countDown();
-                    return new CompletableFuture<>().completeOnTimeout(0, 1_800, TimeUnit.MILLISECONDS).join();
+                    return new CompletableFuture<>()
+                            .completeOnTimeout(0, 1_800, TimeUnit.MILLISECONDS)
+                            .join();
                 });
             }
             served.cluster.await("the pause", () -> paused.getCount() == 0);
@@ -125,7 +131,9 @@ class SlowRemoteCallsTest {
     @Test
     void theRunsForOneRowDoNotGrowWithTheClients() {
         var runs = new AtomicInteger();
-        List<Tables> clients = Stream.generate(() -> Tables.on(served.connect("writer"))).limit(10).toList();
+        List<Tables> clients = Stream.generate(() -> Tables.on(served.connect("writer")))
+                .limit(10)
+                .toList();
 
         IntStream.range(0, 200)
                 .mapToObj(i -> clients.get(i % clients.size()).updateAsync(rows -> {
@@ -165,7 +173,9 @@ class SlowRemoteCallsTest {
         member.update(rows -> rows.put(prices, 1, new Price(5)));
         var _ = remote.work(jobs, 1, _ -> remote.read(rows -> rows.get(misfit, 1)));
         member.update(rows -> rows.enqueue(jobs, 0L));
-        served.cluster.await("the first failure", () -> member.read(rows -> rows.failed(jobs, 9)).size() == 1);
+        served.cluster.await(
+                "the first failure",
+                () -> member.read(rows -> rows.failed(jobs, 9)).size() == 1);
 
         member.update(rows -> rows.enqueue(jobs, 1L, Instant.now()));
         var handled = new CompletableFuture<Long>();

@@ -55,8 +55,12 @@ final class TableToolBenchmark {
     public static void main(String[] arguments) throws IOException {
         Path home = Files.createDirectory(Path.of(arguments[0]));
         List<PaxosNode> nodes = new ArrayList<>();
-        Tables tables = TablesBenchmark.start(home, TableMachine::new, nodes).getFirst().tables();
-        try (AdminServer admin = AdminServer.on("127.0.0.1", 0).server(nodes.getFirst()).secret(SECRET).start()) {
+        Tables tables =
+                TablesBenchmark.start(home, TableMachine::new, nodes).getFirst().tables();
+        try (AdminServer admin = AdminServer.on("127.0.0.1", 0)
+                .server(nodes.getFirst())
+                .secret(SECRET)
+                .start()) {
             int port = admin.localAddress().getPort();
             int rows = Integer.parseInt(arguments[2]);
             new TableToolBenchmark(home, tables.withTimeout(Duration.ofMinutes(1)), port, rows)
@@ -123,7 +127,8 @@ final class TableToolBenchmark {
     }
 
     private CompletableFuture<?> startExport(Table<?, ?> table) throws IOException {
-        return start(tool("-Xmx128m", "export", table.name()).redirectOutput(fileOf(table).toFile()));
+        return start(tool("-Xmx128m", "export", table.name())
+                .redirectOutput(fileOf(table).toFile()));
     }
 
     private CompletableFuture<?> startImport(Table<?, ?> table) throws IOException {
@@ -137,8 +142,7 @@ final class TableToolBenchmark {
 
     private ProcessBuilder tool(String heap, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new ArrayList<>(
-                List.of(java, heap, "-Dlogback.configurationFile=logback.xml"));
+        List<String> command = new ArrayList<>(List.of(java, heap, "-Dlogback.configurationFile=logback.xml"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName(), "table"));
         command.addAll(List.of(arguments));
         command.add("--server=http://127.0.0.1:" + port);

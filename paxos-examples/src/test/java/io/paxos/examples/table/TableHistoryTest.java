@@ -46,7 +46,8 @@ class TableHistoryTest extends ToolTestBase {
         node.stop();
         Path backup = home.resolve("backup");
         Backup.copy(node.directory(), backup);
-        String[] change = past("log tail --data", backup).lines().toList().get(1).split(" ", -1);
+        String[] change =
+                past("log tail --data", backup).lines().toList().get(1).split(" ", -1);
 
         assertEquals(latest, past("table export orders --from", backup));
         assertEquals(line(1, "a", 1), past("table export orders --until-slot " + change[1] + " --from", backup));
@@ -85,7 +86,9 @@ class TableHistoryTest extends ToolTestBase {
         node.stop();
 
         List<String> live = withoutTimes(tail.get().assertSucceeded()).lines().toList();
-        List<String> all = IntStream.rangeClosed(0, count).mapToObj(n -> "PUT counts \"x\" " + n).toList();
+        List<String> all = IntStream.rangeClosed(0, count)
+                .mapToObj(n -> "PUT counts \"x\" " + n)
+                .toList();
         int first = all.indexOf(live.getFirst());
         assertEquals(all.subList(first, first + 5), live);
         String replayed = past("log tail --table counts --key x --data", node.directory());
@@ -96,14 +99,16 @@ class TableHistoryTest extends ToolTestBase {
     private void loseOnce(int value) throws Exception {
         var client = AdminClient.of(node.url(), new TrustOptions().read(), 60_000);
         var isFirst = new AtomicBoolean(true);
-        ReachedTables.run(new AdminLink(client, ToolCluster.SECRET), tables -> tables.update("lose", (update, _) -> {
-            KnownTable table = KnownTable.require(update, "counts");
-            var _ = update.get(table.keyOf("x"));
-            boolean loses = isFirst.getAndSet(false);
-            if (loses) {
-                node.put(COUNTS, "x", value);
-            }
-            table.write(update, new Write(table.keyOf(loses ? "x" : "y"), "-1".getBytes(UTF_8)));
-        }));
+        ReachedTables.run(
+                new AdminLink(client, ToolCluster.SECRET),
+                tables -> tables.update("lose", (update, _) -> {
+                    KnownTable table = KnownTable.require(update, "counts");
+                    var _ = update.get(table.keyOf("x"));
+                    boolean loses = isFirst.getAndSet(false);
+                    if (loses) {
+                        node.put(COUNTS, "x", value);
+                    }
+                    table.write(update, new Write(table.keyOf(loses ? "x" : "y"), "-1".getBytes(UTF_8)));
+                }));
     }
 }

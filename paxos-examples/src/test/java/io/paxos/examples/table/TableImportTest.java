@@ -113,7 +113,8 @@ class TableImportTest extends ToolTestBase {
                 {"key":2,"value":{"comment":"new","due@2":"1970-01-01T00:00:00Z"}}
                 """, node.run("table export jobs").assertSucceeded());
         assertSurvives(jobs);
-        node.replace("jobs 1", "{\"comment\":\"x\",\"due@2\":\"1970-01-01T00:00:00Z\"}").assertSucceeded();
+        node.replace("jobs 1", "{\"comment\":\"x\",\"due@2\":\"1970-01-01T00:00:00Z\"}")
+                .assertSucceeded();
         assertEquals(new NewJob("x", Instant.EPOCH), node.rowsOf(jobs).get(1));
     }
 
@@ -128,7 +129,12 @@ class TableImportTest extends ToolTestBase {
         try (var empty = new ToolCluster(home)) {
             empty.importText("orders", line(1, "a", 5)).assertFailed(1, "import the output of 'table export --schema'");
             empty.importText("orders", export).assertSucceeded();
-            assertEquals(5, empty.tables().read(rows -> rows.get(BY_INVOICE, "a")).orElseThrow().cents());
+            assertEquals(
+                    5,
+                    empty.tables()
+                            .read(rows -> rows.get(BY_INVOICE, "a"))
+                            .orElseThrow()
+                            .cents());
         }
     }
 
@@ -143,7 +149,8 @@ class TableImportTest extends ToolTestBase {
 
                 assertEquals(
                         "imported 2 rows into orders\n",
-                        node.importBytes("orders", saved.getBytes(Charset.forName(charset))).assertSucceeded());
+                        node.importBytes("orders", saved.getBytes(Charset.forName(charset)))
+                                .assertSucceeded());
                 assertEquals(lines, node.run("table export orders").assertSucceeded());
             }
         }
@@ -157,7 +164,12 @@ class TableImportTest extends ToolTestBase {
         node.importText("orders", rows + "{\"key\":3,\"value\":null}").assertSucceeded();
 
         assertEquals(rows, node.run("table export orders").assertSucceeded());
-        assertEquals(2, node.tables().read(state -> state.get(BY_INVOICE, "i1")).orElseThrow().cents());
+        assertEquals(
+                2,
+                node.tables()
+                        .read(state -> state.get(BY_INVOICE, "i1"))
+                        .orElseThrow()
+                        .cents());
     }
 
     @Test
@@ -168,16 +180,24 @@ class TableImportTest extends ToolTestBase {
         String condition = "{\"key\":%d,\"value\":%s,\"if\":{\"value\":%s}}\n";
         String undo = condition.formatted(1, json("i1", 0), json("i2", 0))
                 + condition.formatted(2, json("i2", 0), json("i1", 0))
-                + condition.formatted(3, json("i3", 3), json("i3", 0));
+                + condition.formatted(3, json("i3", 3), json("i3", 0))
+                + condition.formatted(4, json("i5", 0), "null");
+        putOrder(5, "i5", 0);
 
-        assertEquals("imported 1 rows into orders, and skipped 2\n", node.importText("orders", undo).assertSucceeded());
+        assertEquals(
+                "imported 1 rows into orders, and skipped 3\n",
+                node.importText("orders", undo).assertSucceeded());
 
-        assertEquals(line(1, "i2", 0) + line(2, "i1", 9) + line(3, "i3", 3), node.run("table export orders").assertSucceeded());
+        assertEquals(
+                line(1, "i2", 0) + line(2, "i1", 9) + line(3, "i3", 3) + line(5, "i5", 0),
+                node.run("table export orders").assertSucceeded());
     }
 
     @Test
     void aDiffNeedsItsEnd() {
-        ToolCluster.tool("table diff orders --since-slot 1 --from", node.directory().toString())
+        ToolCluster.tool(
+                        "table diff orders --since-slot 1 --from",
+                        node.directory().toString())
                 .assertFailed(2, "give --until or --until-slot");
     }
 
@@ -199,20 +219,29 @@ class TableImportTest extends ToolTestBase {
         putOrder(1, "a", 5);
         String start = line(2, "b", 1) + "\r\n";
         Map<String, String> faults = Map.of(
-                line(2, "c", 1), "line 1 has the same key",
-                line(3, "b", 1), "line 1 has the same values in the unique index of orders on invoice",
-                line(3, "a", 1), "the row 1 of orders has the same values in the unique index of orders on invoice",
-                line(3, "c", 1).replace("OPEN", "X"), "the field state must be one of [OPEN, PAID]",
-                line(3, "ä", 1), PlainText.NOT_UTF_8,
-                "{\"key\":3}", "expected one object with \"key\" and \"value\" on each line",
-                "{\"key\":3,\"text\":\"x\"}", "the table holds JSON, so the line needs a \"value\"");
+                line(2, "c", 1),
+                "line 1 has the same key",
+                line(3, "b", 1),
+                "line 1 has the same values in the unique index of orders on invoice",
+                line(3, "a", 1),
+                "the row 1 of orders has the same values in the unique index of orders on invoice; change or"
+ + " delete that row first",
+                line(3, "c", 1).replace("OPEN", "X"),
+                "the field state must be one of [OPEN, PAID]",
+                line(3, "ä", 1),
+                PlainText.NOT_UTF_8,
+                "{\"key\":3}",
+                "expected one object with \"key\" and \"value\" on each line",
+                "{\"key\":3,\"text\":\"x\"}",
+                "the table holds JSON, so the line needs a \"value\"");
 
         for (Map.Entry<String, String> fault : faults.entrySet()) {
             node.importBytes("orders", (start + fault.getKey()).getBytes(StandardCharsets.ISO_8859_1))
                     .assertFailed(1, "line 3: " + fault.getValue() + ". Nothing was written");
         }
         node.importText("orders", start + line(3, "c", 1).substring(0, 30)).assertFailed(1, "line 3: ");
-        node.importText("orders", start + line(3, "c", 1).strip() + line(4, "d", 1)).assertFailed(1, "line 3: ");
+        node.importText("orders", start + line(3, "c", 1).strip() + line(4, "d", 1))
+                .assertFailed(1, "line 3: ");
         assertEquals(line(1, "a", 5), node.run("table export orders").assertSucceeded());
     }
 
@@ -224,12 +253,21 @@ class TableImportTest extends ToolTestBase {
             return true;
         });
         var isDone = new AtomicBoolean();
-        CompletableFuture<Void> transfers = CompletableFuture.runAsync(() -> {
-            while (!isDone.get()) {
-                node.tables().update(rows -> rows.put(accounts, 0, rows.get(accounts, 0).orElseThrow() - 1)
-                        + rows.put(accounts, 3_999, rows.get(accounts, 3_999).orElseThrow() + 1));
-            }
-        }, task -> Thread.ofPlatform().start(task));
+        CompletableFuture<Void> transfers = CompletableFuture.runAsync(
+                () -> {
+                    while (!isDone.get()) {
+                        node.tables()
+                                .update(rows -> rows.put(
+                                                accounts,
+                                                0,
+                                                rows.get(accounts, 0).orElseThrow() - 1)
+                                        + rows.put(
+                                                accounts,
+                                                3_999,
+                                                rows.get(accounts, 3_999).orElseThrow() + 1));
+                    }
+                },
+                task -> Thread.ofPlatform().start(task));
         try {
             for (Set<String> firsts = new HashSet<>(); firsts.size() < 3; ) {
                 String export = node.run("table export accounts").assertSucceeded();

@@ -102,13 +102,18 @@ class TableRowsTest extends ToolTestBase {
         String value = "{\"shape\":{\"@type\":\"Circle\",\"radius\":2},\"owner\":{\"address\":\"b\"}}";
 
         node.run("table put drawings 2", value.replace("Circle", "Cirlce")).assertFailed(1, "with one of [Circle]");
-        node.run("table put drawings 2", value.replace("\"@type\":\"Circle\",", "")).assertFailed(1, "with one of [Circle]");
-        node.run("table put drawings 2", value.replace("{\"address\":\"b\"}", "[\"x\",1]")).assertFailed(1, "the field owner must be");
+        node.run("table put drawings 2", value.replace("\"@type\":\"Circle\",", ""))
+                .assertFailed(1, "with one of [Circle]");
+        node.run("table put drawings 2", value.replace("{\"address\":\"b\"}", "[\"x\",1]"))
+                .assertFailed(1, "the field owner must be");
         node.run("table put drawings 2", value.replace("\"b\"", "\"\ufffd\"")).assertFailed(1, "set LC_ALL=C.UTF-8");
         node.run("table get drawings", "\ufffd").assertFailed(1, "set LC_ALL=C.UTF-8");
         node.run("table put drawings 2", value).assertSucceeded();
+        node.replace("drawings 2", value.replace(",\"radius\":2", "")).assertFailed(1, "the fields [shape.radius]");
 
-        assertEquals(new Shape.Circle(2), node.tables().read(rows -> rows.get(drawings, 2)).orElseThrow().shape());
+        assertEquals(
+                new Shape.Circle(2),
+                node.tables().read(rows -> rows.get(drawings, 2)).orElseThrow().shape());
     }
 
     @Test
@@ -138,7 +143,9 @@ class TableRowsTest extends ToolTestBase {
         try {
             assertEquals("OK\n", node.replace("orders 1", json("c", 6)).assertSucceeded());
             node.run("table put orders 3", json("a", 7)).assertSucceeded();
-            node.run("table delete orders 2 --if-" + node.run("table get orders 2").err().strip()).assertSucceeded();
+            node.run("table delete orders 2 --if-"
+                            + node.run("table get orders 2").err().strip())
+                    .assertSucceeded();
             node.run("table delete orders 1 --if-version 999").assertFailed(1, "has another version than 999");
         } finally {
             audit.detachAppender(events);
@@ -147,15 +154,19 @@ class TableRowsTest extends ToolTestBase {
 
         assertEquals(
                 List.of(Optional.of(7), Optional.empty(), Optional.of(6)),
-                node.tables().read(rows -> Stream.of("a", "b", "c")
-                        .map(invoice -> rows.get(BY_INVOICE, invoice).map(ToolOrder::cents))
-                        .toList()));
-        assertEquals(2, node.tables().<Long>read(rows -> rows.scan(BY_STATE).stream().count()));
+                node.tables()
+                        .read(rows -> Stream.of("a", "b", "c")
+                                .map(invoice -> rows.get(BY_INVOICE, invoice).map(ToolOrder::cents))
+                                .toList()));
+        assertEquals(
+                2, node.tables().<Long>read(rows -> rows.scan(BY_STATE).stream().count()));
         assertLinesMatch(
                 Stream.of("put orders 1", "put orders 3", "delete orders 2", "delete orders 1")
                         .flatMap(change -> Stream.of(
                                 "n1: .*127.0.0.1.* requests an update of tables: " + change,
-                                "the update of .* has " + (change.equals("delete orders 1") ? "had no effect" : "committed") + " in slot \\d+")),
+                                "the update of .* has "
+                                        + (change.equals("delete orders 1") ? "had no effect" : "committed")
+                                        + " in slot \\d+")),
                 events.list.stream().map(ILoggingEvent::getFormattedMessage).filter(text -> text.contains("update")));
     }
 
@@ -179,7 +190,9 @@ class TableRowsTest extends ToolTestBase {
         node.run("table put orders 1 --if-version 999999", value).assertFailed(1, "has another version than 999999");
         node.run("table put orders 3 --if-version 9", value).assertFailed(1, "omit --if-version to insert it");
         node.run("table delete orders 1").assertFailed(1, "give its version as --if-version");
-        assertEquals(line(1, "a", 5) + line(2, "b", 5), node.run("table export orders").assertSucceeded());
+        assertEquals(
+                line(1, "a", 5) + line(2, "b", 5),
+                node.run("table export orders").assertSucceeded());
     }
 
     @Test
@@ -200,7 +213,9 @@ class TableRowsTest extends ToolTestBase {
         try (var _ = node.tables().work(mails, 1, _ -> {
             throw new IllegalStateException("no route");
         })) {
-            node.await("two failures", () -> node.tables().read(rows -> rows.failed(mails, 9).size() == 2));
+            node.await(
+                    "two failures",
+                    () -> node.tables().read(rows -> rows.failed(mails, 9).size() == 2));
         }
 
         assertLinesMatch(
@@ -219,7 +234,8 @@ class TableRowsTest extends ToolTestBase {
     @Test
     void aWrongSecretSeesNoRow() throws IOException {
         putOrder(1, "a", 5);
-        String wrong = Files.writeString(home.resolve("wrong"), "another-secret-of-a-test").toString();
+        String wrong = Files.writeString(home.resolve("wrong"), "another-secret-of-a-test")
+                .toString();
         String empty = Files.writeString(home.resolve("empty"), "").toString();
 
         for (String command : List.of("table export orders", "table list", "log tail")) {
@@ -240,7 +256,8 @@ class TableRowsTest extends ToolTestBase {
 
     /** Sends only the head of a request. */
     private String statusOf(String secret, int bodyBytes) throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), URI.create(node.url()).getPort())) {
+        try (var socket = new Socket(
+                InetAddress.getLoopbackAddress(), URI.create(node.url()).getPort())) {
             String head = "POST /tables HTTP/1.1\r\nAuthorization: Bearer %s\r\nContent-Length: %s\r\n\r\n";
             socket.getOutputStream().write(head.formatted(secret, bodyBytes).getBytes(UTF_8));
             return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
@@ -262,7 +279,11 @@ class TableRowsTest extends ToolTestBase {
 
     @Test
     void aMissingSubcommandOrSourceIsAnInvalidFlag() {
-        assertEquals(List.of(2, 2, 2), Stream.of("log", "table", "table queue").map(c -> tool(c).exitCode()).toList());
+        assertEquals(
+                List.of(2, 2, 2),
+                Stream.of("log", "table", "table queue")
+                        .map(c -> tool(c).exitCode())
+                        .toList());
         tool("table list").assertFailed(2, "give either --server for a running cluster, or --from");
         node.run("table list --until-slot 3").assertFailed(2, "a running cluster has only its present");
     }

@@ -26,8 +26,10 @@ public final class ToolCluster implements AutoCloseable {
     public static final String SECRET = "the-secret-of-this-test";
 
     private final TestCluster<TableMachine> cluster = TestCluster.of(1, TableMachine::new);
-    private final AdminServer admin =
-            AdminServer.on("127.0.0.1", 0).server(cluster.node(1)).secret(SECRET).start();
+    private final AdminServer admin = AdminServer.on("127.0.0.1", 0)
+            .server(cluster.node(1))
+            .secret(SECRET)
+            .start();
     private final Path home;
 
     public ToolCluster(Path home) throws IOException {
@@ -70,8 +72,10 @@ public final class ToolCluster implements AutoCloseable {
 
     /** Runs a command against this node. */
     CommandRun run(String words, String... more) {
-        return tool(words + " --server " + url(), Stream.concat(Stream.of("--secret-file", home + "/secret"),
-                Stream.of(more)).toArray(String[]::new));
+        return tool(
+                words + " --server " + url(),
+                Stream.concat(Stream.of("--secret-file", home + "/secret"), Stream.of(more))
+                        .toArray(String[]::new));
     }
 
     CommandRun importText(String table, String lines) throws IOException {
@@ -79,12 +83,17 @@ public final class ToolCluster implements AutoCloseable {
     }
 
     CommandRun importBytes(String table, byte[] bytes) throws IOException {
-        return run("table import " + table, Files.write(home.resolve("import.jsonl"), bytes).toString());
+        return run(
+                "table import " + table,
+                Files.write(home.resolve("import.jsonl"), bytes).toString());
     }
 
     /** Replaces a row in its present version. */
     CommandRun replace(String tableAndKey, String value) {
-        return run("table put " + tableAndKey + " --if-" + run("table get " + tableAndKey).err().strip(), value);
+        return run(
+                "table put " + tableAndKey + " --if-"
+                        + run("table get " + tableAndKey).err().strip(),
+                value);
     }
 
     /** Runs a command. Its output includes the rows, which go to {@link System#out}. */

@@ -84,14 +84,16 @@ public final class DirectoryBackups {
     }
 
     private static BackupWriter writerOf(
-            Path nodeDirectory, BackupListener listener, LongSupplier epochMicros, BackupOption... options) throws IOException {
+            Path nodeDirectory, BackupListener listener, LongSupplier epochMicros, BackupOption... options)
+            throws IOException {
         checkIo(Files.isDirectory(PathCheck.resolve(nodeDirectory)), nodeDirectory + " is not a directory");
         requireOneLog(nodeDirectory, "Use PaxosHost.backup, or the command backup");
         return new BackupWriter(
-                new FileStorage(nodeDirectory),
-                new ListenerObserver(listener),
-                0,
-                List.of(options).contains(BackupOption.ALLOW_STALE)).datedBy(() -> epochMicros.getAsLong() / 1_000);
+                        new FileStorage(nodeDirectory),
+                        new ListenerObserver(listener),
+                        0,
+                        List.of(options).contains(BackupOption.ALLOW_STALE))
+                .datedBy(() -> epochMicros.getAsLong() / 1_000);
     }
 
     private static BackupInfo infoOf(SnapshotId written) {

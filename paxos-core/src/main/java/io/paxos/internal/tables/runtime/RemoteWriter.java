@@ -24,8 +24,8 @@ public final class RemoteWriter {
     /** Maximum number of functions that run at once, without the slow ones. Each keeps a capture in a member. */
     static final int RUNNING_MAX = 256;
 
-    private static final Executor AT_NEXT_CHECK =
-            CompletableFuture.delayedExecutor(UpdateRunner.SLOW_MILLIS, TimeUnit.MILLISECONDS, RemoteWriter::startPlatformThread);
+    private static final Executor AT_NEXT_CHECK = CompletableFuture.delayedExecutor(
+            UpdateRunner.SLOW_MILLIS, TimeUnit.MILLISECONDS, RemoteWriter::startPlatformThread);
 
     final MemberLink link;
     final RemoteReader reader;

@@ -51,16 +51,26 @@ final class RemoteFormatsFuzzTest {
         byte[] usage = new TableQuery.ReadUsage(List.of(RemoteReadsFixture.PREFIX)).encode();
         var change = new ChangesAnswer.RowChange(4, new Write(key, null));
         return new TreeMap<>(Map.of(
-                "batch-2", UpdateBatchCodec.encodeRemote(BatchSender.ofRemoteCall(1 << 30, 1_000), 7, 3, update),
-                "query-rows", rows,
-                "query-end", new TableQuery.EndRead(9).encode(),
-                "query-version", new TableQuery.ReadVersion(RemoteReadsFixture.PREFIX).encode(),
-                "query-usage", usage,
-                "query-changes", new TableQuery.ReadChanges(2, key).encode(),
-                "answer-rows", answerOf(rows),
-                "answer-usage", answerOf(usage),
-                "query-turn", new TableQuery.ReadTurn(1 << 30).encode(),
-"answer-changes", new ChangesAnswer(3, List.of(change)).encode()));
+                "batch-2",
+                UpdateBatchCodec.encodeRemote(BatchSender.ofRemoteCall(1 << 30, 1_000), 7, 3, update),
+                "query-rows",
+                rows,
+                "query-end",
+                new TableQuery.EndRead(9).encode(),
+                "query-version",
+                new TableQuery.ReadVersion(RemoteReadsFixture.PREFIX).encode(),
+                "query-usage",
+                usage,
+                "query-changes",
+                new TableQuery.ReadChanges(2, key).encode(),
+                "answer-rows",
+                answerOf(rows),
+                "answer-usage",
+                answerOf(usage),
+                "query-turn",
+                new TableQuery.ReadTurn(1 << 30).encode(),
+                "answer-changes",
+                new ChangesAnswer(3, List.of(change)).encode()));
     }
 
     static Stream<byte[]> samples() {

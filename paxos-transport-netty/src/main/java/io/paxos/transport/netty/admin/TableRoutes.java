@@ -38,8 +38,10 @@ final class TableRoutes {
     /** @throws IllegalArgumentException if the request is malformed */
     static CompletableFuture<HttpReply> answer(AdminSubject subject, String body, String client) {
         PaxosNode node = subject.node();
-        if (!(subject instanceof AttachedNode) || !RunningServers.of(node).machineServices().hasTables()) {
-            return HttpReply.text("409 Conflict", "ERR this server has no tables").now();
+        if (!(subject instanceof AttachedNode)
+                || !RunningServers.of(node).machineServices().hasTables()) {
+            return HttpReply.text("409 Conflict", "ERR this server has no tables")
+                    .now();
         }
         String[] words = body.strip().split(" ", 3);
         checkArgument(words.length >= 2, "expected LINEARIZABLE, LOCAL or UPDATE, and bytes in Base64");

@@ -160,7 +160,9 @@ public final class PendingRead implements Call, Runnable {
      * The first read of a series refuses it, because its node is no longer known.
      */
     boolean acceptsLate(ReadAnswer answer) {
-        return (affinity == null || affinity.node != NodeSelector.NONE) && !isTooOld(answer) && (unplacedWrite == 0 || requestedLevel.slot() <= slotMin);
+        return (affinity == null || affinity.node != NodeSelector.NONE)
+                && !isTooOld(answer)
+                && (unplacedWrite == 0 || requestedLevel.slot() <= slotMin);
     }
 
     /** Prepares the next attempt after an answer that was too old. A level that needs no leader stays without one. */
