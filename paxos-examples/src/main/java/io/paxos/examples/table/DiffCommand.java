@@ -100,8 +100,12 @@ final class DiffCommand extends Subcommand implements Callable<Integer> {
         }
         RowOutput.print(
                 Stream.of(inserted, changed, deleted).flatMap(List::stream).toList());
-        String summary = "%,d rows were changed, %,d inserted and %,d deleted%n";
-        err().printf(Locale.ROOT, summary, changed.size(), inserted.size(), deleted.size());
+        err().printf(
+                        Locale.ROOT,
+                        "%,d rows were changed, %,d inserted and %,d deleted%n",
+                        changed.size(),
+                        inserted.size(),
+                        deleted.size());
     }
 
     private static String lineOf(KnownTable table, byte[] key, byte @Nullable [] former, byte @Nullable [] later) {

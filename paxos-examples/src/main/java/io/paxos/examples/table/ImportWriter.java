@@ -51,8 +51,11 @@ final class ImportWriter {
                 });
             }
         } catch (RuntimeException failed) {
-            String text = "at least %,d of %,d lines were imported; it is safe to repeat the import%n";
-            err.printf(Locale.ROOT, text, progress.rows(), spool.count());
+            err.printf(
+                    Locale.ROOT,
+                    "at least %,d of %,d lines were imported; it is safe to repeat the import%n",
+                    progress.rows(),
+                    spool.count());
             throw failed;
         }
         String name = PlainText.oneLine(checked.name());

@@ -38,7 +38,7 @@ class RemoteTablesPageTest {
     void theSnippetsCompileTogether(@TempDir Path project) throws IOException {
         List<String> blocks = MarkdownPage.read("docs/one-log/remote-tables.md").codeBlocks("java");
 
-        SnippetCompiler.compile(List.of(SNIPPETS.formatted(String.join("\n", blocks))), project);
+        SnippetCompiler.compile(List.of(SNIPPETS.replace("%s", String.join("\n", blocks))), project);
 
         assertEquals(3, blocks.size());
         assertTrue(Files.exists(project.resolve("Snippets.class")));

@@ -182,7 +182,7 @@ class RemoteTablesTest {
     @Test
     void theCallersOfABusyRowNeedFewRunsAndNoneStarvesBesideTheMembers() {
         var runs = new AtomicInteger();
-        var memberUpdates = new AtomicLong();
+        long memberUpdates = 0;
         List<CompletableFuture<Account>> calls = IntStream.range(0, 200)
                 .mapToObj(_ -> remote.updateAsync(rows -> {
                     runs.incrementAndGet();
@@ -192,11 +192,11 @@ class RemoteTablesTest {
 
         while (!calls.stream().allMatch(CompletableFuture::isDone)) {
             member.update(rows -> add(rows, 1, 1));
-            memberUpdates.incrementAndGet();
+            memberUpdates++;
         }
 
         calls.forEach(CompletableFuture::join);
-        assertEquals(300 + memberUpdates.get(), centsOf(remote, 1));
+        assertEquals(300 + memberUpdates, centsOf(remote, 1));
         assertTrue(runs.get() <= 8 * 200, runs::toString);
     }
 

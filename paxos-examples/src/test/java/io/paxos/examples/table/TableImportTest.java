@@ -225,7 +225,7 @@ class TableImportTest extends ToolTestBase {
                 "line 1 has the same values in the unique index of orders on invoice",
                 line(3, "a", 1),
                 "the row 1 of orders has the same values in the unique index of orders on invoice; change or"
- + " delete that row first",
+                        + " delete that row first",
                 line(3, "c", 1).replace("OPEN", "X"),
                 "the field state must be one of [OPEN, PAID]",
                 line(3, "ä", 1),

@@ -258,8 +258,10 @@ class TableRowsTest extends ToolTestBase {
     private String statusOf(String secret, int bodyBytes) throws IOException {
         try (var socket = new Socket(
                 InetAddress.getLoopbackAddress(), URI.create(node.url()).getPort())) {
-            String head = "POST /tables HTTP/1.1\r\nAuthorization: Bearer %s\r\nContent-Length: %s\r\n\r\n";
-            socket.getOutputStream().write(head.formatted(secret, bodyBytes).getBytes(UTF_8));
+            socket.getOutputStream()
+                    .write("POST /tables HTTP/1.1\r\nAuthorization: Bearer %s\r\nContent-Length: %s\r\n\r\n"
+                            .formatted(secret, bodyBytes)
+                            .getBytes(UTF_8));
             return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
         }
     }

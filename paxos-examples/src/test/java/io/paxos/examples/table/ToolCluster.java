@@ -102,7 +102,7 @@ public final class ToolCluster implements AutoCloseable {
         var rows = new ByteArrayOutputStream();
         Thread caller = Thread.currentThread();
         System.setOut(new PrintStream(original, false, StandardCharsets.US_ASCII) {
-            /** The log lines of the node's threads are no output of the command. */
+            // The log lines of the node's threads are no output of the command.
             @Override
             public void write(byte[] bytes, int offset, int length) {
                 if (caller.equals(Thread.currentThread())) {

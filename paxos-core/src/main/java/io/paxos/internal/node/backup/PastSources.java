@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -31,7 +32,7 @@ public final class PastSources {
     record Start(PastSource source, long slot) {}
 
     private final List<PastSource> sources;
-    private final IdentityHashMap<PastSource, TreeMap<Long, Mark>> firstMarks = new IdentityHashMap<>();
+    private final IdentityHashMap<PastSource, NavigableMap<Long, Mark>> firstMarks = new IdentityHashMap<>();
 
     /** Oldest first. */
     private final List<Start> starts;
@@ -162,7 +163,7 @@ public final class PastSources {
     }
 
     /** Returns the marks that are higher than all earlier ones, by their slots. */
-    private static TreeMap<Long, Mark> firstMarksOf(PastSource source) {
+    private static NavigableMap<Long, Mark> firstMarksOf(PastSource source) {
         TreeMap<Long, Mark> marks = new TreeMap<>();
         for (Mark mark : source.times()) {
             if (marks.ceilingKey(mark.slot()) == null) {
