@@ -353,6 +353,7 @@ final class FaultyBuilds implements Upgrades {
 
     private boolean isExpected(TraceEvent.Stopped stop) {
         return stop.reason().startsWith("a snapshot cannot be restored")
+                || stop.reason().equals("closed") // Only the run itself closes a node.
                 || stop.atMicros() == failureMicros.getOrDefault(stop.node(), -1L);
     }
 

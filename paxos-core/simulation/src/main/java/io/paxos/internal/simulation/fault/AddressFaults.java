@@ -28,6 +28,9 @@ final class AddressFaults implements FaultScheduler.Fault {
 
     private static final int FIRST_PORT = 7201;
 
+    /** A change that was in flight at the end of the faults has added its learner by this time. */
+    private static final long LATE_CHANGE_MICROS = 8_000_000;
+
     private final SimulatedCluster cluster;
     private final AddressBook addresses;
     private final FaultScheduler faultScheduler;
@@ -48,7 +51,15 @@ final class AddressFaults implements FaultScheduler.Fault {
         faultScheduler.end();
         if (cluster.config().has(FaultClass.MOVING_ADDRESSES)) {
             cluster.liveMembers().stream().filter(this::needsOperator).forEach(this::restartWithNewPeerList);
+            cluster.scheduler().after(LATE_CHANGE_MICROS, this::helpLateLearners);
         }
+    }
+
+    private void helpLateLearners() {
+        cluster.liveMembers().stream().filter(this::needsOperator).forEach(node -> {
+            restartWithNewPeerList(node);
+            node.start();
+        });
     }
 
     /** A new learner knows only moved voters, and a crash has kept its own address out of the log. */
