@@ -3,6 +3,7 @@ package io.paxos.examples.table;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.paxos.internal.storage.PortableFiles;
 import io.paxos.internal.tables.state.UpdateRecord.Write;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -29,11 +31,9 @@ final class RowSpool implements Closeable {
     private int count;
 
     RowSpool() throws IOException {
-        this.file = FileChannel.open(
+        this.file = PortableFiles.open(
                 Files.createTempFile("paxos-import-", ".rows"),
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE);
+                Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE));
         this.out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file), 64 << 10));
     }
 
