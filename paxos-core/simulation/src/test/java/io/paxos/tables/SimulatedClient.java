@@ -197,6 +197,11 @@ final class SimulatedClient implements SimulatedCaller {
                 hasEnded = true;
                 count("Remote" + end().getClass().getSimpleName());
                 run.onEnd(call, end());
+                byte[] turnReturn = remote.turnReturn();
+                SimulatedNode node = drawMember();
+                if (turnReturn != null && node != null) {
+                    run.submit(node, turnReturn, 3_000, _ -> {});
+                }
             } else {
                 later(micros, this::runAgain);
             }

@@ -34,6 +34,9 @@ public final class RemoteUpdate {
     private final int number;
     private int updateBytesMax;
 
+    /** The command that ends the call's turn. Null while it cannot have one. */
+    private byte @Nullable [] turnReturn;
+
     /** Creates an update whose turn has this number. See {@link BatchSender}. */
     public RemoteUpdate(UpdateCall call, int number) {
         this.call = call;
@@ -81,8 +84,20 @@ public final class RemoteUpdate {
             return null;
         }
         call.stage = UpdateCall.Stage.SENT;
-        return UpdateBatchCodec.encodeRemote(
-                BatchSender.ofRemoteCall(number, retentionMillis), cluster, version, update);
+        var sender = BatchSender.ofRemoteCall(number, retentionMillis);
+        if (update.wantsTurn()) {
+            var empty = new UpdateRecord(false, List.of(), List.of(), List.of(), List.of());
+            turnReturn = UpdateBatchCodec.encodeRemote(sender, cluster, 0, empty);
+        }
+        return UpdateBatchCodec.encodeRemote(sender, cluster, version, update);
+    }
+
+    /**
+     * Returns a command to submit after the call's end, or null. It gives up an unused turn. That turn would make later
+     * calls time out, each of which would leave a further one.
+     */
+    public synchronized byte @Nullable [] turnReturn() {
+        return turnReturn;
     }
 
     private UpdateAttempt attempt() {
@@ -115,6 +130,7 @@ public final class RemoteUpdate {
             end(new CallEnd.Refused(Outcome.Reason.INVALID, "the tables have refused the update"));
             return;
         }
+        turnReturn = verdicts.getFirst().kind() == UpdateVerdict.Kind.LOST ? turnReturn : null;
         switch (verdicts.getFirst().kind()) {
             case COMMITTED -> end(attempt().result());
             case FULL -> end(new CallEnd.Full(false));

@@ -84,6 +84,19 @@ final class RemoteCall implements Runnable {
             leaveLine();
             giveUp(obstacle);
         }
+        returnTurn();
+    }
+
+    /** If this fails, the turn expires. */
+    private void returnTurn() {
+        byte[] command = update.turnReturn();
+        try {
+            if (command != null) {
+                var _ = writer.link.executeAndWait(command, Duration.ofMillis(QUERY_MILLIS_MAX));
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Ends the call, unless it has ended. Any thread may call this. */
