@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -145,6 +146,17 @@ class SlowRemoteCallsTest {
 
         assertEquals(Optional.of(200L), member.read(rows -> rows.get(CENTS, 1)));
         assertTrue(runs.get() <= 8 * 200, runs::toString);
+    }
+
+    @Test
+    void slowFunctionsOnOneRowAllCommit() {
+        Function<Rows, Long> slow = rows -> new CompletableFuture<Long>()
+                .completeOnTimeout(add(rows), 250, TimeUnit.MILLISECONDS)
+                .join();
+
+        Stream.generate(() -> remote.updateAsync(slow)).limit(8).toList().forEach(CompletableFuture::join);
+
+        assertEquals(Optional.of(8L), member.read(rows -> rows.get(CENTS, 1)));
     }
 
     @Test

@@ -171,7 +171,8 @@ final class RemoteCall implements Runnable {
         }
         obstacle = "the log has not confirmed its reads";
         boolean pauses = update.onOutcome(writer.link.executeAndWait(command, timeoutUpTo(Long.MAX_VALUE)));
-        busyKey = update.contendedKey();
+        // A slow function has left its line. At the end of that line, it would hold up all callers with its turn.
+        busyKey = update.hasAskedForTurn() ? null : update.contendedKey();
         return pauses;
     }
 
@@ -193,7 +194,7 @@ final class RemoteCall implements Runnable {
             obstacle = TableSettings.BEFORE_SWITCH;
             return null;
         }
-        boolean headsLine = line.get() != null;
+        boolean needsNoLine = line.get() != null || update.hasAskedForTurn();
         onState.accept(state);
         functionBeginMillis = UpdateRunner.nowMillis();
         UpdateRecord run = update.run(state, settings.commandBytesMax());
@@ -204,7 +205,7 @@ final class RemoteCall implements Runnable {
             throw failure;
         }
         obstacle = "its function was still running";
-        busyKey = headsLine ? null : writer.busyRows.busyKeyOf(run);
+        busyKey = needsNoLine ? null : writer.busyRows.busyKeyOf(run);
         if (millisLeft() <= 0 || busyKey != null) {
             return null;
         }
