@@ -28,13 +28,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -134,9 +134,14 @@ final class TypeOutliner {
     }
 
     private TypeOutline ofEnum(Class<?> type) {
+        return ofEnum(type, UnaryOperator.identity());
+    }
+
+    /** @param unwrap takes a constant out of its JSON */
+    private TypeOutline ofEnum(Class<?> type, UnaryOperator<JsonSlice> unwrap) {
         Jackson.Binding binding = jackson.bind(type);
         List<JsonSlice> constants = Arrays.stream(type.getEnumConstants())
-                .map(constant -> JsonSlice.of(binding.write(constant)))
+                .map(constant -> unwrap.apply(JsonSlice.of(binding.write(constant))))
                 .toList();
         if (!constants.stream().allMatch(JsonSlice::isText)) {
             return any();
@@ -177,28 +182,31 @@ final class TypeOutliner {
                 TypeOutline.OBJECT,
                 false,
                 kinds.stream().anyMatch(repeated::contains) || repeated.contains(type),
-                kindFieldsOf(type),
+                kindConstantsOf(type),
                 List.copyOf(fields.values()));
     }
 
-    private static List<String> kindFieldsOf(Class<?> type) {
-        if (AnnotationRules.getsKindField(type)) {
-            List<Class<?>> kinds = AnnotationRules.kindsOf(type);
-            boolean isListed = kinds.size() <= CONSTANTS_MAX && !type.isAnnotationPresent(JsonSubTypes.class);
-            return Stream.concat(
-                            Stream.of(AnnotationRules.KIND_FIELD),
-                            kinds.stream()
-                                    .filter(_ -> isListed)
-                                    .map(kind -> TypeOutline.KIND + AnnotationRules.kindNameOf(kind)))
-                    .toList();
+    /** Returns the field that names an object's kind, and the names of the kinds if all of them are known. */
+    private List<String> kindConstantsOf(Class<?> type) {
+        Map<String, Class<?>> kinds = KindNames.of(type);
+        Stream<String> names = kinds.size() > CONSTANTS_MAX
+                ? Stream.empty()
+                : kinds.entrySet().stream().flatMap(kind -> constantsOfKind(kind.getKey(), kind.getValue()));
+        return Stream.concat(KindNames.fieldOf(type).stream(), names).toList();
+    }
+
+    private Stream<String> constantsOfKind(String name, Class<?> kind) {
+        if (!kind.isEnum()) {
+            return Stream.of(TypeOutline.KIND + name);
         }
-        return AnnotationRules.withSupertypes(type)
-                .map(level -> level.getAnnotation(JsonTypeInfo.class))
-                .filter(info -> info != null && info.include() == JsonTypeInfo.As.PROPERTY)
-                .map(info -> info.property().isEmpty() ? info.use().getDefaultPropertyName() : info.property())
-                .filter(Objects::nonNull)
-                .distinct()
-                .toList();
+        List<String> constants = ofEnum(
+                        kind,
+                        json -> json.isArray() && json.elements().size() == 2
+                                ? json.elements().getLast()
+                                : json)
+                .constants();
+        return (constants.isEmpty() ? Stream.of("") : constants.stream())
+                .map(constant -> TypeOutline.enumKind(name, constant));
     }
 
     private static NamedField ofTwoKinds(NamedField one, NamedField other) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Date;
 import java.util.List;
@@ -56,6 +58,38 @@ final class TypeOutlineTest {
                                 .map(field -> field.name() + (field.aliases().isEmpty() ? "" : field.aliases()) + ": "
                                         + print(field.outline()))
                                 .collect(Collectors.joining(", ", "(", ")")));
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+    @JsonSubTypes({
+        @JsonSubTypes.Type(value = Parcel.class, name = "parcel"),
+        @JsonSubTypes.Type(value = Pickup.class, name = "pickup")
+    })
+    interface Delivery {}
+
+    record Parcel(int grams) implements Delivery {}
+
+    enum Pickup implements Delivery {
+        SHOP
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes({@JsonSubTypes.Type(value = Gift.class, name = "gift"), @JsonSubTypes.Type(Loan.class)})
+    interface Grant {}
+
+    record Gift() implements Grant {}
+
+    record Loan() implements Grant {}
+
+    record Shipment(Delivery delivery, Grant grant) {}
+
+    @Test
+    void annotatedKindsAreListedOnlyIfEachHasADeclaredName() {
+        for (Jackson jackson : List.of(JsonSamples.JACKSON_2, JsonSamples.JACKSON_3)) {
+            assertEquals(
+                    "object(delivery: object[kind, @type=parcel, @enum=pickup=SHOP](grams: int), grant: object[@type])",
+                    print(new TableJson<>(Shipment.class, List.of(jackson)).outline()));
+        }
     }
 
     @Test

@@ -144,8 +144,10 @@ record RowLines(KnownTable table) {
         checkArgument(!json.isNull(), "a row cannot be null");
         FieldForm form = table.catalog().row();
         byte[] value = withMark(RowText.store(json, form, true), present == null || isMarked(present));
-        if (present != null && findJson(present, form) != null) {
-            RowText.requireWhole(JsonSlice.of(value), JsonSlice.of(present), table.catalog());
+        if (present == null) {
+            WholeRow.requireFieldsOfSchema(JsonSlice.of(value), table.catalog());
+        } else if (findJson(present, form) != null) {
+            WholeRow.requireFieldsOfPresent(JsonSlice.of(value), JsonSlice.of(present), table.catalog());
         }
         table.requireStorable(key, value);
         return new Write(key, value);

@@ -6,13 +6,12 @@ import static io.paxos.internal.base.Checks.checkArgument;
 import io.paxos.internal.json.JsonSlice;
 import io.paxos.internal.json.ScalarTexts;
 import io.paxos.internal.json.TypeOutline;
-import io.paxos.internal.tables.catalog.Catalog;
 import io.paxos.internal.tables.catalog.FieldForm;
 import io.paxos.internal.tables.catalog.StoredField;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -22,9 +21,6 @@ import java.util.stream.Collectors;
  * of renamed fields. A converted field keeps its suffix, such as {@code due@2}, because that gives its meaning.
  */
 final class RowText {
-    /** Names the kind of a sealed type. */
-    private static final String KIND_FIELD = "@type";
-
     private static final Pattern CONVERTED = Pattern.compile("(.+)@([2-9]|[1-9][0-9]{1,3})");
 
     private enum Direction {
@@ -50,58 +46,8 @@ final class RowText {
         return new RowText(checksSchema ? Direction.TO_STORED : Direction.TO_STORED_UNCHECKED).translate(shown, row);
     }
 
-    /** Refuses a part of a row, because its missing fields would be lost. Both rows are in their stored form. */
-    static void requireWhole(JsonSlice next, JsonSlice present, Catalog catalog) {
-        List<String> missing = new ArrayList<>();
-        addMissing(next, present, catalog.row(), "", "", catalog.retired(), missing);
-        checkArgument(missing.isEmpty(), "put replaces the whole row, but the value lacks the fields " + missing);
-    }
-
-    /** @param stored the path of both objects in the stored names, with a final dot unless they are rows */
-    private static void addMissing(
-            JsonSlice next,
-            JsonSlice present,
-            FieldForm form,
-            String stored,
-            String shown,
-            List<String> retired,
-            List<String> missing) {
-        if (!next.isObject()
-                || !present.isObject()
-                || !form.types().contains(TypeOutline.OBJECT)
-                || !kindOf(next, form).equals(kindOf(present, form))) {
-            return;
-        }
-        Map<String, JsonSlice> given = next.members();
-        Set<String> givenFields = given.keySet().stream().map(RowText::baseOf).collect(Collectors.toSet());
-        present.members().forEach((name, value) -> {
-            StoredField field = form.fieldNamed(baseOf(name)).orElse(null);
-            JsonSlice replacement = given.get(name);
-            if (field == null || retired.contains(stored + baseOf(name))) {
-                return;
-            }
-            if (!givenFields.contains(baseOf(name))) {
-                missing.add(shown + shownName(field));
-            } else if (replacement != null) {
-                String path = shown + shownName(field) + ".";
-                addMissing(replacement, value, field.forms().getLast(), stored + name + ".", path, retired, missing);
-            }
-        });
-    }
-
-    private static List<String> kindOf(JsonSlice object, FieldForm form) {
-        return object.members().entrySet().stream()
-                .filter(member -> namesKind(member.getKey(), member.getValue(), form))
-                .map(member -> member.getValue().content())
-                .toList();
-    }
-
-    private static boolean namesKind(String name, JsonSlice value, FieldForm object) {
-        return value.isText() && (name.equals(KIND_FIELD) || object.constants().contains(name));
-    }
-
-    private static String baseOf(String name) {
-        return CONVERTED.matcher(name).replaceFirst("$1");
+    static String baseOf(String name) {
+        return name.indexOf('@') < 0 ? name : CONVERTED.matcher(name).replaceFirst("$1");
     }
 
     private String translate(JsonSlice value, FieldForm row) {
@@ -123,6 +69,7 @@ final class RowText {
             });
         } else if (value.isObject() && types.contains(TypeOutline.OBJECT)) {
             requireKind(value, form, path);
+            requireEachFieldOnce(value, form, path);
             JsonTexts.appendMembers(out, value, (name, member) -> appendField(name, member, form, path, depth + 1));
         } else {
             JsonTexts.append(out, value, depth);
@@ -168,31 +115,38 @@ final class RowText {
         append(value, form, form.types(), fieldPath, depth);
     }
 
-    private void requireKind(JsonSlice object, FieldForm form, String path) {
-        if (direction != Direction.TO_STORED || !form.constants().contains(KIND_FIELD)) {
+    /** The former and the present name of a field would be stored as the same name. */
+    private void requireEachFieldOnce(JsonSlice object, FieldForm form, String path) {
+        if (direction == Direction.TO_SHOWN) {
             return;
         }
-        JsonSlice kind = object.members().get(KIND_FIELD);
-        if (kind == null || !isKind(kind, form)) {
-            throw new IllegalArgumentException((path.isEmpty() ? "the value" : "the field " + path) + " needs \""
-                    + KIND_FIELD + "\" with one of " + kindsOf(form));
+        Map<String, String> givenByField = new HashMap<>();
+        for (String name : object.members().keySet()) {
+            String field = form.fieldNamed(baseOf(name)).map(RowText::shownName).orElse(name);
+            String other = givenByField.put(field, name);
+            if (other != null) {
+                throw new IllegalArgumentException(
+                        subjectOf(path) + " has both " + other + " and " + name + ", which are one field");
+            }
         }
     }
 
-    private static boolean isKind(JsonSlice name, FieldForm form) {
-        return name.isText() && (kindsOf(form).isEmpty() || kindsOf(form).contains(name.content()));
-    }
-
-    private static List<String> kindsOf(FieldForm form) {
-        return form.constants().stream()
-                .filter(constant -> constant.startsWith(TypeOutline.KIND))
-                .map(constant -> constant.substring(TypeOutline.KIND.length()))
-                .toList();
+    private void requireKind(JsonSlice object, FieldForm form, String path) {
+        if (direction != Direction.TO_STORED || RowKinds.kindFieldsOf(form).isEmpty()) {
+            return;
+        }
+        List<String> kinds = RowKinds.kindsOf(form);
+        List<String> named = RowKinds.kindOf(object, form);
+        if (named.isEmpty() || !(kinds.isEmpty() || kinds.containsAll(named))) {
+            throw new IllegalArgumentException(
+                    subjectOf(path) + " needs \"" + RowKinds.kindFieldsOf(form).getLast() + "\" with "
+                            + (kinds.isEmpty() ? "its kind" : "one of " + kinds));
+        }
     }
 
     private void requireOutsideSchema(String name, JsonSlice value, FieldForm object, String path) {
-        boolean isAllowed =
-                namesKind(name, value, object) || object.types().getLast().endsWith(TypeOutline.ANY);
+        boolean isAllowed = RowKinds.namesKind(name, value, object)
+                || object.types().getLast().endsWith(TypeOutline.ANY);
         if (direction == Direction.TO_STORED && !isAllowed) {
             throw new IllegalArgumentException("the table has no field " + path + "; it has "
                     + object.fields().stream().map(RowText::shownName).toList());
@@ -204,7 +158,7 @@ final class RowText {
             String expected = types.stream()
                     .map(type -> type.equals(TypeOutline.ENUM) ? "one of " + form.constants() : "of the type " + type)
                     .collect(Collectors.joining(", or "));
-            throw new IllegalArgumentException((path.isEmpty() ? "the value" : "the field " + path) + " must be "
+            throw new IllegalArgumentException(subjectOf(path) + " must be "
                     + expected + (value.isNull() ? ", and not null" : "")
                     + (types.contains("Instant") ? ", such as \"2027-01-05T12:33:00Z\"" : ""));
         }
@@ -218,11 +172,8 @@ final class RowText {
             boolean canBePrimitive = TypeOutline.isNumber(type) || type.equals("boolean");
             return !canBePrimitive || form.constants().contains(FieldForm.NULL);
         }
-        if (type.equals(TypeOutline.OBJECT)) { // A sealed type stores an enum as its name and its value.
-            return !form.constants().isEmpty()
-                    && value.isArray()
-                    && value.elements().size() == 2
-                    && isKind(value.elements().getFirst(), form);
+        if (type.equals(TypeOutline.OBJECT)) {
+            return RowKinds.isEnumKind(value, form);
         }
         if (type.equals(TypeOutline.ENUM)) {
             return value.isText()
@@ -231,9 +182,16 @@ final class RowText {
         return !type.startsWith(TypeOutline.LIST) && !type.startsWith(TypeOutline.MAP) && ScalarTexts.fits(type, value);
     }
 
-    private static String shownName(StoredField field) {
-        return field.names().getLast()
-                + (field.forms().size() > 1 ? "@" + field.forms().size() : "");
+    private static String subjectOf(String path) {
+        return path.isEmpty() ? "the value" : "the field " + path;
+    }
+
+    static String shownName(StoredField field) {
+        return field.names().getLast() + suffixOf(field);
+    }
+
+    static String suffixOf(StoredField field) {
+        return field.forms().size() > 1 ? "@" + field.forms().size() : "";
     }
 
     /** Describes the present type of a field or row on one line. */

@@ -116,6 +116,10 @@ class TableImportTest extends ToolTestBase {
         node.replace("jobs 1", "{\"comment\":\"x\",\"due@2\":\"1970-01-01T00:00:00Z\"}")
                 .assertSucceeded();
         assertEquals(new NewJob("x", Instant.EPOCH), node.rowsOf(jobs).get(1));
+        node.replace("jobs 1", "{\"note\":\"a\",\"comment\":\"b\",\"due\":1}")
+                .assertFailed(1, "has both note and comment, which are one field");
+        node.run("table put jobs 3", "{\"comment\":\"x\",\"due\":0}").assertSucceeded();
+        assertEquals(new NewJob("x", Instant.EPOCH), node.rowsOf(jobs).get(3));
     }
 
     @Test

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.paxos.StateMachine;
 import io.paxos.examples.kv.CommandRun;
 import io.paxos.tables.Table;
@@ -91,6 +93,10 @@ class TableRowsTest extends ToolTestBase {
 
     sealed interface Shape {
         record Circle(int radius) implements Shape {}
+
+        enum Dot implements Shape {
+            SMALL
+        }
     }
 
     record Drawing(Shape shape, Mailbox owner) {}
@@ -114,6 +120,52 @@ class TableRowsTest extends ToolTestBase {
         assertEquals(
                 new Shape.Circle(2),
                 node.tables().read(rows -> rows.get(drawings, 2)).orElseThrow().shape());
+    }
+
+    @Test
+    void putAcceptsAnArrayOnlyForAConstantOfAnEnumKind() {
+        Table<Integer, Drawing> drawings = Table.of("drawings", Integer.class, Drawing.class);
+        node.put(drawings, 1, new Drawing(Shape.Dot.SMALL, new Mailbox("a")));
+        String value = node.run("table get drawings 1").assertSucceeded().strip();
+
+        for (String shape : List.of("[\"Circle\",5]", "[\"Dot\",\"SMAL\"]", "{\"@type\":\"Dot\"}")) {
+            node.run("table put drawings 2", value.replace("[\"Dot\",\"SMALL\"]", shape))
+                    .assertFailed(1, "the field shape");
+        }
+        node.run("table put drawings 2", value).assertSucceeded();
+
+        assertEquals(Shape.Dot.SMALL, node.rowsOf(drawings).get(2).shape());
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+    @JsonSubTypes(@JsonSubTypes.Type(value = ByCard.class, name = "card"))
+    interface Settlement {}
+
+    record ByCard(int cents, String number) implements Settlement {}
+
+    @Test
+    void putNeedsTheKindUnderTheNameThatTheApplicationHasChosen() {
+        Table<Integer, Settlement> settlements = Table.of("settlements", Integer.class, Settlement.class);
+        node.put(settlements, 1, new ByCard(1, "x"));
+        String value = "{\"kind\":\"card\",\"cents\":5,\"number\":\"x\"}";
+
+        node.replace("settlements 1", "{\"cents\":5}").assertFailed(1, "needs \"kind\" with one of [card]");
+        node.replace("settlements 1", value.replace("card", "crad")).assertFailed(1, "with one of [card]");
+        node.replace("settlements 1", value).assertSucceeded();
+
+        assertEquals(new ByCard(5, "x"), node.rowsOf(settlements).get(1));
+    }
+
+    @Test
+    void aNewRowNeedsEachField() {
+        Table<Integer, Drawing> drawings = Table.of("drawings", Integer.class, Drawing.class);
+        node.put(drawings, 1, new Drawing(Shape.Dot.SMALL, new Mailbox("a")));
+
+        node.run("table put drawings 2", "{\"owner\":{}}").assertFailed(1, "lacks the fields [shape, owner.address]");
+        node.run("table put drawings 2", "{\"shape\":null,\"owner\":{\"address\":\"b\"}}")
+                .assertSucceeded();
+
+        assertEquals(new Drawing(null, new Mailbox("b")), node.rowsOf(drawings).get(2));
     }
 
     @Test
