@@ -82,6 +82,9 @@ public record AdminClient(ServerAddress server, ServerLogin login, int timeoutMi
         } catch (ConnectException repeated) { // The JDK repeats a request whose connection has ended without a reply.
             throw new IOException("the server has stopped after it received the request", repeated);
         }
+        if (connection.getResponseCode() == HttpURLConnection.HTTP_INTERNAL_ERROR) {
+            return new AdminReply(false, "UNKNOWN " + reply.text()); // The failure can have followed the change.
+        }
         return secret.isEmpty() && connection.getResponseCode() == HttpURLConnection.HTTP_UNAUTHORIZED
                 ? new AdminReply(false, "NOPERM a change needs the secret; use --secret-file or PAXOS_ADMIN_SECRET")
                 : reply;

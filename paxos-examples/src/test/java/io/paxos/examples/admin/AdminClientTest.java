@@ -15,27 +15,39 @@ import org.junit.jupiter.api.Test;
 
 class AdminClientTest {
 
-    private static boolean sendTruncatedReply(ServerSocket port) throws IOException {
+    private static boolean answer(ServerSocket port, String reply) throws IOException {
         try (Socket socket = port.accept()) {
-            String reply = "HTTP/1.1 200 OK\r\nServer: paxos-admin\r\nContent-Length: 18\r\n\r\napplied_slot:1";
             socket.getOutputStream().write(reply.getBytes(UTF_8));
             socket.shutdownOutput();
             return socket.getInputStream().readAllBytes().length > 0;
         }
     }
 
+    private static AdminClient clientThatGets(ServerSocket port, String status, int length, String body) {
+        String reply =
+                "HTTP/1.1 %s\r\nServer: paxos-admin\r\nContent-Length: %d\r\n\r\n%s".formatted(status, length, body);
+        Thread.ofPlatform().daemon().start(new FutureTask<>(() -> answer(port, reply)));
+        String url = "http://127.0.0.1:" + port.getLocalPort();
+        return new AdminClient(ServerAddress.parseList("url", url).getFirst(), ServerLogin.NONE, 30_000);
+    }
+
     @Test
     void aTruncatedReplyIsAFailure() throws IOException {
         try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Thread server = new Thread(new FutureTask<>(() -> sendTruncatedReply(port)));
-            server.setDaemon(true);
-            server.start();
-            String url = "http://127.0.0.1:" + port.getLocalPort();
-            var client = new AdminClient(ServerAddress.parseList("url", url).get(0), ServerLogin.NONE, 30_000);
+            AdminClient client = clientThatGets(port, "200 OK", 18, "applied_slot:1");
 
             var failure = assertThrows(IOException.class, () -> client.get("/info"));
 
             assertEquals("the reply is incomplete", failure.getMessage());
+        }
+    }
+
+    @Test
+    void anInternalErrorLeavesTheOutcomeOfAChangeUnknown() throws IOException {
+        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            AdminClient client = clientThatGets(port, "500 Internal Server Error", 6, "failed");
+
+            assertEquals(new AdminClient.AdminReply(false, "UNKNOWN failed"), client.post("/tables", "UPDATE", "s"));
         }
     }
 }
