@@ -188,6 +188,7 @@ public final class NodeClientGateway implements SessionGateway {
     @Override
     public Optional<String> validate(byte[] command) {
         return Optional.ofNullable(node.machineServices().refusalOfClient(command))
+                .filter(_ -> node.status().isReady()) // Otherwise, submit makes the client repeat the command.
                 .or(() -> reasonOf(node.validator.check(command).objection()));
     }
 

@@ -82,18 +82,18 @@ final class RemoteCall implements Runnable {
             obstacle = "its thread was interrupted";
         } finally {
             leaveLine();
+            byte[] turnReturn = update.turnReturn();
+            if (turnReturn != null) { // A callback of the future may block, and even wait for the same row.
+                Thread.startVirtualThread(() -> returnTurn(turnReturn));
+            }
             giveUp(obstacle);
         }
-        returnTurn();
     }
 
     /** If this fails, the turn expires. */
-    private void returnTurn() {
-        byte[] command = update.turnReturn();
+    private void returnTurn(byte[] command) {
         try {
-            if (command != null) {
-                var _ = writer.link.executeAndWait(command, Duration.ofMillis(QUERY_MILLIS_MAX));
-            }
+            var _ = writer.link.executeAndWait(command, Duration.ofMillis(QUERY_MILLIS_MAX));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -70,7 +70,9 @@ final class TableRoutes {
     }
 
     private static CompletableFuture<HttpReply> update(PaxosNode node, byte[] command, String text, String client) {
-        Optional<String> refusal = RunningServers.of(node).gateway.validate(command);
+        Optional<String> refusal = Optional.ofNullable(
+                        RunningServers.of(node).machineServices().refusalOfClient(command))
+                .or(() -> RunningServers.of(node).gateway.validate(command));
         if (refusal.isPresent()) {
             return HttpReply.text("409 Conflict", "ERR " + refusal.get()).now();
         }
