@@ -351,7 +351,7 @@ public final class KvCluster implements AutoCloseable {
     }
 
     /** Waits until a node reports that it leads, and returns its index. */
-    int awaitLeader() {
+    public int awaitLeader() {
         int[] leader = {-1};
         await("a leader", () -> {
             for (int i = 0; i < NODES_MAX; i++) {

@@ -4,6 +4,7 @@ package io.paxos.examples.seats;
 import io.paxos.PaxosNode;
 import io.paxos.Watch;
 import io.paxos.build.RoundTable;
+import io.paxos.examples.interfaces.ClosedLoad;
 import io.paxos.tables.QueueWorkers;
 import io.paxos.tables.Rows;
 import io.paxos.tables.Table;

@@ -3,6 +3,7 @@ package io.paxos.examples.seats;
 
 import io.paxos.PaxosNode;
 import io.paxos.build.RoundTable;
+import io.paxos.examples.interfaces.ClosedLoad;
 import io.paxos.tables.Rows;
 import io.paxos.tables.Table;
 import io.paxos.tables.TableMachine;

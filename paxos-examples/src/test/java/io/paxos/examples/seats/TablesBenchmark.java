@@ -4,12 +4,12 @@ package io.paxos.examples.seats;
 import io.paxos.PaxosNode;
 import io.paxos.StateMachine;
 import io.paxos.build.RoundTable;
+import io.paxos.examples.interfaces.ClosedLoad;
+import io.paxos.examples.interfaces.SocketCluster;
 import io.paxos.tables.Rows;
 import io.paxos.tables.Table;
 import io.paxos.tables.TableMachine;
 import io.paxos.tables.Tables;
-import io.paxos.transport.netty.NettyTransport;
-import io.paxos.transport.netty.Ports;
 import io.paxos.typed.Codec;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -74,23 +75,9 @@ final class TablesBenchmark {
     }
 
     static <M extends StateMachine> List<M> start(Path home, Supplier<M> factory, List<PaxosNode> nodes) {
-        String peers =
-                "n1=127.0.0.1:%s,n2=127.0.0.1:%s,n3=127.0.0.1:%s".formatted(Ports.free(), Ports.free(), Ports.free());
-        List<M> machines = List.of(factory.get(), factory.get(), factory.get());
-        for (M machine : machines) {
-            String id = "n" + (nodes.size() + 1);
-            nodes.add(PaxosNode.builder()
-                    .cluster("bench")
-                    .node(id)
-                    .voters("n1", "n2", "n3")
-                    .directory(home.resolve(id))
-                    .formatIfEmpty(true)
-                    .transport(NettyTransport.builder().peers(peers).build())
-                    .stateMachine(machine)
-                    .start());
-        }
-        nodes.forEach(node -> node.awaitReady(Duration.ofMinutes(1)));
-        return machines;
+        var cluster = new SocketCluster<>(home, factory, UnaryOperator.identity(), null);
+        nodes.addAll(cluster.nodes());
+        return cluster.machines();
     }
 
     private void run(List<String> parts, int rounds) throws InterruptedException {

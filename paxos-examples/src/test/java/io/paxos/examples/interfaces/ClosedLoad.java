@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.paxos.examples.seats;
+package io.paxos.examples.interfaces;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -11,7 +11,7 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a number of calls in flight, and records their latencies. Each completed call starts the next. */
-final class ClosedLoad {
+public final class ClosedLoad {
     private final Histogram micros = new ConcurrentHistogram(TimeUnit.MINUTES.toMicros(1), 3);
     private final CountDownLatch ended;
     private final long begunNanos = System.nanoTime();
@@ -24,15 +24,19 @@ final class ClosedLoad {
         this.ended = new CountDownLatch(inFlight);
     }
 
-    static ClosedLoad ofFutures(int inFlight, Supplier<CompletableFuture<?>> call) {
+    public static ClosedLoad ofFutures(int inFlight, Supplier<CompletableFuture<?>> call) {
         var load = new ClosedLoad(inFlight);
         IntStream.range(0, inFlight).forEach(i -> load.chain(call));
         return load;
     }
 
-    static ClosedLoad ofThreads(int callers, Runnable call) {
+    public static ClosedLoad ofThreads(int callers, Runnable call) {
+        return ofThreads(Thread.ofPlatform(), callers, call);
+    }
+
+    static ClosedLoad ofThreads(Thread.Builder threads, int callers, Runnable call) {
         var load = new ClosedLoad(callers);
-        IntStream.range(0, callers).forEach(i -> new Thread(() -> load.repeat(call)).start());
+        IntStream.range(0, callers).forEach(_ -> threads.start(() -> load.repeat(call)));
         return load;
     }
 
@@ -69,24 +73,24 @@ final class ClosedLoad {
         return continues;
     }
 
-    void stop() {
+    public void stop() {
         isStopped = true;
         stoppedNanos = System.nanoTime();
     }
 
     /** Waits for the calls in flight after {@link #stop}. No call may have failed. */
-    void awaitEnd() throws InterruptedException {
+    public void awaitEnd() throws InterruptedException {
         ended.await();
         if (failure != null) {
             throw new AssertionError("a call has failed", failure);
         }
     }
 
-    double perSecond() {
+    public double perSecond() {
         return micros.getTotalCount() * 1e9 / (stoppedNanos - begunNanos);
     }
 
-    double millisAt(double percentile) {
+    public double millisAt(double percentile) {
         return micros.getValueAtPercentile(percentile) / 1e3;
     }
 }
