@@ -10,9 +10,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the Java code of {@code docs/one-log/embedding.md}. */
+/** Compiles the Java code of {@code docs/one-log/embedding.md}, and the samples of other pages that continue it. */
 @Tag("slow")
 class EmbeddingPageTest {
+
+    private static String codeOf(String page, String section) {
+        return MarkdownPage.read("docs/one-log/" + page + ".md").section(section).codeBlocks("java").getFirst();
+    }
 
     @Test
     void snippetsCompile(@TempDir Path project) throws IOException {
@@ -21,7 +25,9 @@ class EmbeddingPageTest {
         String kinds =
                 page.section("Several kinds of commands").codeBlocks("java").get(0);
         String statements =
-                String.join("", page.codeBlocks("java")).replace(machine, "").replace(kinds, "");
+                String.join("", page.codeBlocks("java")).replace(machine, "").replace(kinds, "")
+                + codeOf("monitoring", "The admin server")
+                + codeOf("simulation", "A test cluster");
         String command =
                 MarkdownPage.read("docs/one-log/tutorial.md").codeBlocks("java").get(0);
 

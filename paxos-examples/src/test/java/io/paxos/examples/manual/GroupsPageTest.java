@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,7 +71,9 @@ class GroupsPageTest {
     void theSnippetsCompile(String page, String parameters, @TempDir Path project) throws IOException {
         List<String> snippets = MarkdownPage.read("docs/" + page + ".md").codeBlocks("java");
         assertFalse(snippets.isEmpty());
-        String program = PROGRAM.formatted(parameters, String.join("", snippets));
-        SnippetCompiler.compile(List.of(program), ShopProject.CLASS_PATH, project);
+        List<String> statements = snippets.stream().filter(snippet -> !snippet.startsWith("import ")).toList();
+        String program = PROGRAM.formatted(parameters, String.join("", statements));
+        Stream<String> classes = snippets.stream().filter(snippet -> !statements.contains(snippet));
+        SnippetCompiler.compile(Stream.concat(Stream.of(program), classes).toList(), ShopProject.CLASS_PATH, project);
     }
 }

@@ -48,9 +48,9 @@ class LearningPagesTest {
     }
 
     @Test
-    void theSeatOfTheTutorialCanBeSoldUntilItsDeadline(@TempDir Path project) throws Exception {
+    void theSeatOfTheManualCanBeSoldUntilItsDeadline(@TempDir Path project) throws Exception {
         SnippetCompiler.compile(
-                MarkdownPage.read("docs/groups/tutorial.md").codeBlocks("java").stream()
+                MarkdownPage.read("docs/groups/across-groups.md").codeBlocks("java").stream()
                         .filter(source -> source.contains("class Seat "))
                         .toList(),
                 project);

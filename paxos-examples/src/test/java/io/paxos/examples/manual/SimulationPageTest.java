@@ -64,8 +64,8 @@ class SimulationPageTest {
                 .section("Step 1: the state machine")
                 .codeBlocks("java"));
         sources.replaceAll(source -> source.replace("next < 0", rule));
-        sources.add(snippets.get(1));
-        sources.add(PROGRAM.formatted(snippets.get(0)));
+        sources.add(snippets.get(2));
+        sources.add(PROGRAM.formatted(snippets.get(1)));
         SnippetCompiler.compile(sources, project);
         try (var loader = SnippetCompiler.loaderOf(project)) {
             loader.loadClass("Checks").getMethod("withModel").invoke(null);
