@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,12 +15,78 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Finds how the JSON of a sealed or annotated type names its kind. */
+/** Finds how the JSON of a sealed or annotated type names its kind, as {@linkplain TypeOutline#constants constants}. */
 final class KindNames {
-    private KindNames() {}
+    private static final int KINDS_MAX = 256;
+
+    /** Bounds the catalog of a table. Further enums list no constants. */
+    private static final int CONSTANT_CHARS_MAX = 8_000;
+
+    private final Jackson jackson;
+    private int constantChars;
+
+    KindNames(Jackson jackson) {
+        this.jackson = jackson;
+    }
+
+    /** Returns an empty list for a type without kinds. */
+    List<String> constantsOf(Class<?> type) {
+        Optional<String> field = fieldOf(type);
+        if (field.isEmpty()) {
+            // A field that was declared as the sealed type has left the name of its kind in older rows.
+            return AnnotationRules.isKindOfSealedType(type)
+                    ? List.of(
+                            AnnotationRules.KIND_FIELD,
+                            TypeOutline.KIND + AnnotationRules.kindNameOf(type),
+                            TypeOutline.NO_KIND)
+                    : List.of();
+        }
+        List<String> constants = new ArrayList<>(List.of(field.get()));
+        Map<String, Class<?>> kinds = kindsByName(type);
+        if (kinds.isEmpty() || kinds.size() > KINDS_MAX) {
+            constants.add(TypeOutline.KIND + TypeOutline.ANY_NAME);
+            if (hasEnumKind(type)) {
+                constants.add(TypeOutline.enumKind(TypeOutline.ANY_NAME, TypeOutline.ANY_NAME));
+            }
+        } else {
+            kinds.forEach((name, kind) ->
+                    constants.addAll(kind.isEnum() ? ofEnum(name, kind) : List.of(TypeOutline.KIND + name)));
+        }
+        if (annotationOf(type)
+                .filter(info -> info.defaultImpl() != JsonTypeInfo.class)
+                .isPresent()) {
+            constants.add(TypeOutline.NO_KIND);
+        }
+        return List.copyOf(constants);
+    }
+
+    private List<String> ofEnum(String name, Class<?> kind) {
+        Jackson.Binding binding = jackson.bind(kind);
+        List<JsonSlice> values = Arrays.stream(kind.getEnumConstants())
+                .map(constant -> JsonSlice.of(binding.write(constant)))
+                .map(json -> json.isArray() && json.elements().size() == 2
+                        ? json.elements().getLast()
+                        : json)
+                .toList();
+        List<String> constants = values.stream()
+                .filter(JsonSlice::isText)
+                .map(value -> TypeOutline.enumKind(name, value.content()))
+                .toList();
+        constantChars += constants.stream().mapToInt(String::length).sum();
+        return constants.size() == values.size() && constantChars <= CONSTANT_CHARS_MAX
+                ? constants
+                : List.of(TypeOutline.enumKind(name, TypeOutline.ANY_NAME));
+    }
+
+    private static boolean hasEnumKind(Class<?> type) {
+        Stream<Class<?>> listed = Stream.ofNullable(type.getAnnotation(JsonSubTypes.class))
+                .flatMap(kinds -> Arrays.stream(kinds.value()))
+                .map(JsonSubTypes.Type::value);
+        return Stream.concat(AnnotationRules.kindsOf(type).stream(), listed).anyMatch(Class::isEnum);
+    }
 
     /** Returns the name of the field that holds the kind, if the type has one. */
-    static Optional<String> fieldOf(Class<?> type) {
+    private static Optional<String> fieldOf(Class<?> type) {
         if (AnnotationRules.getsKindField(type)) {
             return Optional.of(AnnotationRules.KIND_FIELD);
         }
@@ -28,7 +96,7 @@ final class KindNames {
     }
 
     /** Returns the kinds by their stored names, or an empty map unless all of them are known. */
-    static Map<String, Class<?>> of(Class<?> type) {
+    private static Map<String, Class<?>> kindsByName(Class<?> type) {
         JsonSubTypes listed = type.getAnnotation(JsonSubTypes.class);
         Map<String, Class<?>> kinds = new LinkedHashMap<>();
         if (listed == null) {

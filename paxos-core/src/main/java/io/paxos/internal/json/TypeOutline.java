@@ -12,7 +12,7 @@ import java.util.Set;
  * @param isPrimitive whether a missing value is read as 0 or false
  * @param containsItself whether an object of this class can occur again inside it, where it counts as {@code any}
  * @param constants the stored names of an enum. An object has the field that names its kind here,
- *     and each {@link #KIND} and {@link #enumKind} if all kinds are known
+ *     and each {@link #KIND} and {@link #enumKind}
  * @param fields those of an object, also inside lists and maps. A sealed type has those of all its kinds
  */
 public record TypeOutline(
@@ -24,6 +24,12 @@ public record TypeOutline(
 
     /** Precedes the name of a kind among the constants of a sealed type. */
     public static final String KIND = "@type=";
+
+    /** States that an object may lack its kind. */
+    public static final String NO_KIND = KIND;
+
+    /** Stands for the names of kinds, or of their constants, that are not listed. */
+    public static final String ANY_NAME = "*";
 
     /** Precedes each {@link #enumKind}. */
     public static final String ENUM_KIND = "@enum=";
@@ -47,11 +53,7 @@ public record TypeOutline(
         return new TypeOutline(container + type, false, containsItself, constants, fields);
     }
 
-    /**
-     * Returns the entry among an object's constants for one value of a kind that is an enum.
-     *
-     * @param constant an empty text stands for all constants of an enum that lists none
-     */
+    /** Returns the entry among an object's constants for one value of a kind that is an enum. */
     public static String enumKind(String kind, String constant) {
         return ENUM_KIND + kind + "=" + constant;
     }

@@ -34,7 +34,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +61,7 @@ final class TypeOutliner {
             Map.entry(Currency.class, "Currency"));
 
     private final Jackson jackson;
+    private final KindNames kindNames;
 
     /** The classes around the current one. */
     private final List<Class<?>> enclosing = new ArrayList<>();
@@ -72,6 +72,7 @@ final class TypeOutliner {
 
     TypeOutliner(Jackson jackson) {
         this.jackson = jackson;
+        this.kindNames = new KindNames(jackson);
     }
 
     TypeOutline outlineOf(Type type) {
@@ -134,14 +135,9 @@ final class TypeOutliner {
     }
 
     private TypeOutline ofEnum(Class<?> type) {
-        return ofEnum(type, UnaryOperator.identity());
-    }
-
-    /** @param unwrap takes a constant out of its JSON */
-    private TypeOutline ofEnum(Class<?> type, UnaryOperator<JsonSlice> unwrap) {
         Jackson.Binding binding = jackson.bind(type);
         List<JsonSlice> constants = Arrays.stream(type.getEnumConstants())
-                .map(constant -> unwrap.apply(JsonSlice.of(binding.write(constant))))
+                .map(constant -> JsonSlice.of(binding.write(constant)))
                 .toList();
         if (!constants.stream().allMatch(JsonSlice::isText)) {
             return any();
@@ -182,31 +178,8 @@ final class TypeOutliner {
                 TypeOutline.OBJECT,
                 false,
                 kinds.stream().anyMatch(repeated::contains) || repeated.contains(type),
-                kindConstantsOf(type),
+                kindNames.constantsOf(type),
                 List.copyOf(fields.values()));
-    }
-
-    /** Returns the field that names an object's kind, and the names of the kinds if all of them are known. */
-    private List<String> kindConstantsOf(Class<?> type) {
-        Map<String, Class<?>> kinds = KindNames.of(type);
-        Stream<String> names = kinds.size() > CONSTANTS_MAX
-                ? Stream.empty()
-                : kinds.entrySet().stream().flatMap(kind -> constantsOfKind(kind.getKey(), kind.getValue()));
-        return Stream.concat(KindNames.fieldOf(type).stream(), names).toList();
-    }
-
-    private Stream<String> constantsOfKind(String name, Class<?> kind) {
-        if (!kind.isEnum()) {
-            return Stream.of(TypeOutline.KIND + name);
-        }
-        List<String> constants = ofEnum(
-                        kind,
-                        json -> json.isArray() && json.elements().size() == 2
-                                ? json.elements().getLast()
-                                : json)
-                .constants();
-        return (constants.isEmpty() ? Stream.of("") : constants.stream())
-                .map(constant -> TypeOutline.enumKind(name, constant));
     }
 
     private static NamedField ofTwoKinds(NamedField one, NamedField other) {

@@ -87,7 +87,7 @@ final class TypeOutlineTest {
     void annotatedKindsAreListedOnlyIfEachHasADeclaredName() {
         for (Jackson jackson : List.of(JsonSamples.JACKSON_2, JsonSamples.JACKSON_3)) {
             assertEquals(
-                    "object(delivery: object[kind, @type=parcel, @enum=pickup=SHOP](grams: int), grant: object[@type])",
+                    "object(delivery: object[kind, @type=parcel, @enum=pickup=SHOP](grams: int), grant: object[@type, @type=*])",
                     print(new TableJson<>(Shipment.class, List.of(jackson)).outline()));
         }
     }

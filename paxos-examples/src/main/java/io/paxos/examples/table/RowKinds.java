@@ -8,9 +8,6 @@ import java.util.List;
 
 /** Reads from the schema how an object names its kind, such as the record of a sealed interface. */
 final class RowKinds {
-    /** Names the kind of a sealed type. */
-    private static final String KIND_FIELD = "@type";
-
     private RowKinds() {}
 
     static List<String> kindOf(JsonSlice object, FieldForm form) {
@@ -22,22 +19,34 @@ final class RowKinds {
 
     static boolean namesKind(String name, JsonSlice value, FieldForm object) {
         boolean isScalar = !value.isNull() && !value.isObject() && !value.isArray();
-        return isScalar && (name.equals(KIND_FIELD) || object.constants().contains(name));
+        return isScalar && object.constants().contains(name);
     }
 
     /** A kind that is an enum is stored as its name and its constant. */
     static boolean isEnumKind(JsonSlice value, FieldForm form) {
-        if (kindFieldsOf(form).isEmpty()
-                || !value.isArray()
+        if (!value.isArray()
                 || value.elements().size() != 2
                 || !value.elements().getFirst().isText()) {
             return false;
         }
         String kind = value.elements().getFirst().content();
         JsonSlice constant = value.elements().getLast();
-        return kindsOf(form).isEmpty()
-                || form.constants().contains(TypeOutline.enumKind(kind, ""))
+        return form.constants().contains(TypeOutline.enumKind(TypeOutline.ANY_NAME, TypeOutline.ANY_NAME))
+                || form.constants().contains(TypeOutline.enumKind(kind, TypeOutline.ANY_NAME))
                 || (constant.isText() && form.constants().contains(TypeOutline.enumKind(kind, constant.content())));
+    }
+
+    /** Returns whether the object has a kind that the schema allows, or needs none. */
+    static boolean hasValidKind(JsonSlice object, FieldForm form) {
+        List<String> named = kindOf(object, form);
+        return named.isEmpty()
+                ? kindFieldsOf(form).isEmpty() || form.constants().contains(TypeOutline.NO_KIND)
+                : isOpen(form) || kindsOf(form).containsAll(named);
+    }
+
+    /** Returns whether some build has had kinds that the schema does not list. */
+    static boolean isOpen(FieldForm form) {
+        return kindsOf(form).contains(TypeOutline.ANY_NAME);
     }
 
     static List<String> kindFieldsOf(FieldForm object) {
@@ -48,7 +57,7 @@ final class RowKinds {
 
     static List<String> kindsOf(FieldForm form) {
         return form.constants().stream()
-                .filter(constant -> constant.startsWith(TypeOutline.KIND))
+                .filter(constant -> constant.startsWith(TypeOutline.KIND) && !constant.equals(TypeOutline.NO_KIND))
                 .map(constant -> constant.substring(TypeOutline.KIND.length()))
                 .toList();
     }

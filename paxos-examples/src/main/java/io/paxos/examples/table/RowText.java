@@ -132,15 +132,10 @@ final class RowText {
     }
 
     private void requireKind(JsonSlice object, FieldForm form, String path) {
-        if (direction != Direction.TO_STORED || RowKinds.kindFieldsOf(form).isEmpty()) {
-            return;
-        }
-        List<String> kinds = RowKinds.kindsOf(form);
-        List<String> named = RowKinds.kindOf(object, form);
-        if (named.isEmpty() || !(kinds.isEmpty() || kinds.containsAll(named))) {
+        if (direction == Direction.TO_STORED && !RowKinds.hasValidKind(object, form)) {
             throw new IllegalArgumentException(
                     subjectOf(path) + " needs \"" + RowKinds.kindFieldsOf(form).getLast() + "\" with "
-                            + (kinds.isEmpty() ? "its kind" : "one of " + kinds));
+                            + (RowKinds.isOpen(form) ? "its kind" : "one of " + RowKinds.kindsOf(form)));
         }
     }
 

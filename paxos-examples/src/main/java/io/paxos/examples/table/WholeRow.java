@@ -26,12 +26,13 @@ final class WholeRow {
         checkArgument(missing.isEmpty(), "the new row lacks the fields " + missing + "; give each a value, or null");
     }
 
-    /** The schema does not state which fields belong to which kind, so an object with a kind passes. */
+    /** The schema does not state which fields belong to which kind, so an object with several kinds passes. */
     private static void addOmitted(
             JsonSlice object, FieldForm form, String stored, String shown, List<String> retired, List<String> missing) {
         if (!object.isObject()
                 || !form.types().contains(TypeOutline.OBJECT)
-                || !RowKinds.kindFieldsOf(form).isEmpty()) {
+                || RowKinds.isOpen(form)
+                || RowKinds.kindsOf(form).size() > 1) {
             return;
         }
         for (StoredField field : form.fields()) {
@@ -62,6 +63,11 @@ final class WholeRow {
         checkArgument(missing.isEmpty(), "put replaces the whole row, but the value lacks the fields " + missing);
     }
 
+    private static boolean changesKind(List<String> present, List<String> next, FieldForm form) {
+        boolean hasOneKind = !RowKinds.isOpen(form) && RowKinds.kindsOf(form).size() == 1;
+        return !next.isEmpty() && !next.equals(present) && !hasOneKind;
+    }
+
     /** @param stored the path of both objects in the stored names, with a final dot unless they are rows */
     private static void addMissing(
             JsonSlice next,
@@ -74,7 +80,7 @@ final class WholeRow {
         if (!next.isObject()
                 || !present.isObject()
                 || !form.types().contains(TypeOutline.OBJECT)
-                || !RowKinds.kindOf(next, form).equals(RowKinds.kindOf(present, form))) {
+                || changesKind(RowKinds.kindOf(present, form), RowKinds.kindOf(next, form), form)) {
             return;
         }
         Map<String, JsonSlice> given = next.members();

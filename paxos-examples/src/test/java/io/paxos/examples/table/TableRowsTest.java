@@ -156,6 +156,46 @@ class TableRowsTest extends ToolTestBase {
         assertEquals(new ByCard(5, "x"), node.rowsOf(settlements).get(1));
     }
 
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind", defaultImpl = OnAccount.class)
+    @JsonSubTypes({@JsonSubTypes.Type(value = OnAccount.class, name = "account"), @JsonSubTypes.Type(OnLoan.class)})
+    interface Booking {}
+
+    record OnAccount(int cents) implements Booking {}
+
+    record OnLoan(int cents) implements Booking {}
+
+    record PlainBooking(int cents) {}
+
+    @Test
+    void rowsWithADefaultKindOrAnUnnamedOneAreImportedAgain() throws IOException {
+        node.put(Table.of("bookings", Integer.class, PlainBooking.class), 1, new PlainBooking(1));
+        Table<Integer, Booking> bookings = Table.of("bookings", Integer.class, Booking.class);
+        node.put(bookings, 2, new OnLoan(2));
+        Path file = Files.writeString(
+                home.resolve("bookings.jsonl"),
+                node.run("table export bookings").assertSucceeded());
+
+        node.run("table import bookings", file.toString()).assertSucceeded();
+        node.run("table put bookings 3", "[\"x\",1]").assertFailed(1, "the value must be");
+        node.replace("bookings 2", "{}").assertFailed(1, "lacks the fields [cents]");
+
+        assertEquals(Map.of(1, new OnAccount(1), 2, new OnLoan(2)), node.rowsOf(bookings));
+    }
+
+    @Test
+    void anObjectThatIsDeclaredAsOneKindTakesNoOther() {
+        Table<Integer, Shape.Circle> circles = Table.of("circles", Integer.class, Shape.Circle.class);
+        node.put(circles, 1, new Shape.Circle(1));
+        putOrder(1, "a", 5);
+
+        node.run("table put circles 2", "{\"@type\":\"Dot\",\"radius\":2}").assertFailed(1, "with one of [Circle]");
+        node.run("table put circles 2", "{\"radius\":2}").assertSucceeded();
+        node.run("table put orders 2", json("b", 5).replace("{", "{\"@type\":\"Dot\","))
+                .assertFailed(1, "no field @type");
+
+        assertEquals(new Shape.Circle(2), node.rowsOf(circles).get(2));
+    }
+
     @Test
     void aNewRowNeedsEachField() {
         Table<Integer, Drawing> drawings = Table.of("drawings", Integer.class, Drawing.class);
