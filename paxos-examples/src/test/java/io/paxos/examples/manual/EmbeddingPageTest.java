@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 class EmbeddingPageTest {
 
     private static String codeOf(String page, String section) {
-        return MarkdownPage.read("docs/one-log/" + page + ".md").section(section).codeBlocks("java").getFirst();
+        return MarkdownPage.read("docs/one-log/" + page + ".md")
+                .section(section)
+                .codeBlocks("java")
+                .getFirst();
     }
 
     @Test
@@ -26,8 +29,8 @@ class EmbeddingPageTest {
                 page.section("Several kinds of commands").codeBlocks("java").get(0);
         String statements =
                 String.join("", page.codeBlocks("java")).replace(machine, "").replace(kinds, "")
-                + codeOf("monitoring", "The admin server")
-                + codeOf("simulation", "A test cluster");
+                        + codeOf("monitoring", "The admin server")
+                        + codeOf("simulation", "A test cluster");
         String command =
                 MarkdownPage.read("docs/one-log/tutorial.md").codeBlocks("java").get(0);
 

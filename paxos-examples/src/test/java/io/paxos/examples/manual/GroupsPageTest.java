@@ -71,7 +71,9 @@ class GroupsPageTest {
     void theSnippetsCompile(String page, String parameters, @TempDir Path project) throws IOException {
         List<String> snippets = MarkdownPage.read("docs/" + page + ".md").codeBlocks("java");
         assertFalse(snippets.isEmpty());
-        List<String> statements = snippets.stream().filter(snippet -> !snippet.startsWith("import ")).toList();
+        List<String> statements = snippets.stream()
+                .filter(snippet -> !snippet.startsWith("import "))
+                .toList();
         String program = PROGRAM.formatted(parameters, String.join("", statements));
         Stream<String> classes = snippets.stream().filter(snippet -> !statements.contains(snippet));
         SnippetCompiler.compile(Stream.concat(Stream.of(program), classes).toList(), ShopProject.CLASS_PATH, project);
