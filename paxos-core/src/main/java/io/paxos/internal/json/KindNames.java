@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +104,7 @@ final class KindNames {
             if (AnnotationRules.getsKindField(type)) {
                 AnnotationRules.kindsOf(type).forEach(kind -> kinds.put(AnnotationRules.kindNameOf(kind), kind));
             }
-            return kinds;
+            return Collections.unmodifiableMap(kinds);
         }
         for (JsonSubTypes.Type kind : listed.value()) {
             List<String> names = declaredNamesOf(kind);
@@ -116,7 +117,7 @@ final class KindNames {
         boolean isComplete = Modifier.isAbstract(type.getModifiers())
                 && kinds.values().containsAll(AnnotationRules.kindsOf(type))
                 && annotationOf(type).filter(KindNames::storesDeclaredNames).isPresent();
-        return isComplete ? kinds : Map.of();
+        return isComplete ? Collections.unmodifiableMap(kinds) : Map.of();
     }
 
     /** With an existing property, the application's code writes the name. */
