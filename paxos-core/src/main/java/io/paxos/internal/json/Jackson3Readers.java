@@ -48,6 +48,7 @@ final class Jackson3Readers extends ValueDeserializerModifier {
             public void setupModule(SetupContext context) {
                 super.setupModule(context);
                 context.addDeserializers(new OptionalReaders());
+                context.addValueInstantiators(new Jackson3Constructors());
                 context.addKeyDeserializers((type, config, _) -> keyReaderOf(type, scalars, mapper));
             }
         };

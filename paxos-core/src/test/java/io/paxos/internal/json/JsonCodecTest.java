@@ -4,6 +4,7 @@ package io.paxos.internal.json;
 import static io.paxos.internal.json.JsonSamples.classOf;
 import static io.paxos.internal.json.JsonSamples.codecsOf;
 import static io.paxos.internal.json.JsonSamples.text;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -559,5 +560,21 @@ final class JsonCodecTest {
         } finally {
             Locale.setDefault(before);
         }
+    }
+
+    record Exhausting(int size) {
+        Exhausting {
+            if (size > 0) {
+                throw new OutOfMemoryError("this node's heap is full");
+            }
+        }
+    }
+
+    /** Another node may have enough memory, so the error must not become a verdict on the text. */
+    @Test
+    void anErrorOfAConstructorIsNoRefusalWithJackson3() {
+        JsonCodec<Exhausting> codec = new JsonCodec<>(Exhausting.class, List.of(Jackson3Mappers.create()));
+
+        assertThrows(OutOfMemoryError.class, () -> codec.decode("{\"size\":1}".getBytes(UTF_8)));
     }
 }
