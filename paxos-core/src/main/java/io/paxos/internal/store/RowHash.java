@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.store;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Stores keep their digests on disk, and members compare them. So the function must never change.
  */
 public final class RowHash {
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private long state = 0x9e3779b97f4a7c15L;
 
     /** Returns what a row adds to a digest. A missing row adds 0. */
@@ -28,12 +33,16 @@ public final class RowHash {
     /** Adds the length, and then the bytes as big-endian numbers of up to eight bytes. */
     public RowHash add(byte[] bytes) {
         add(bytes.length);
-        for (int start = 0; start < bytes.length; start += Long.BYTES) {
-            long word = 0;
-            for (int i = start; i < Math.min(bytes.length, start + Long.BYTES); i++) {
-                word = (word << 8) | (bytes[i] & 0xff);
+        int next = 0;
+        for (; bytes.length - next >= Long.BYTES; next += Long.BYTES) {
+            add((long) WORDS.get(bytes, next));
+        }
+        if (next < bytes.length) {
+            long last = 0;
+            for (; next < bytes.length; next++) {
+                last = (last << Byte.SIZE) | Byte.toUnsignedLong(bytes[next]);
             }
-            add(word);
+            add(last);
         }
         return this;
     }
