@@ -39,6 +39,16 @@ final class JacksonNotes extends RawNotes {
         return new JacksonNotes((tree, note, json) -> tree.put(RawNotes.queryOf(note), json));
     }
 
+    /** Decodes the key's state, and encodes the next one. */
+    static JacksonNotes withStatePerKey() {
+        return new JacksonNotes((tree, note, _) -> {
+            byte[] replaced = tree.put(RawNotes.queryOf(note), JSON.writeValueAsBytes(note));
+            if (replaced != null) {
+                JSON.readValue(replaced, Note.class);
+            }
+        });
+    }
+
     static JacksonNotes byKeyAndAuthor() {
         return new JacksonNotes((tree, note, json) -> {
             byte[] replaced = tree.put(RawNotes.queryOf(note), json);

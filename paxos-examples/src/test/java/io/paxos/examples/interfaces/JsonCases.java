@@ -78,7 +78,7 @@ record JsonCases(Workbench bench) {
                                 CODECS.commands(),
                                 (_, note) -> new Transition<>(note, Receipt.of(note)))
                         .perKey(Note::key, Note::key),
-                JacksonNotes::byKey);
+                JacksonNotes::withStatePerKey);
     }
 
     private void compare(String name, Supplier<StateMachine> subject, Supplier<JacksonNotes> floor) throws Exception {
