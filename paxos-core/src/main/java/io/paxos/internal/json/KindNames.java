@@ -54,7 +54,7 @@ final class KindNames {
                     constants.addAll(kind.isEnum() ? ofEnum(name, kind) : List.of(TypeOutline.KIND + name)));
         }
         if (annotationOf(type)
-                .filter(info -> info.defaultImpl() != JsonTypeInfo.class)
+                .filter(info -> info.defaultImpl() != JsonTypeInfo.class && info.defaultImpl() != Void.class)
                 .isPresent()) {
             constants.add(TypeOutline.NO_KIND);
         }

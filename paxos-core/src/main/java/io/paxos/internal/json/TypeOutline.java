@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.json;
 
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +53,32 @@ public record TypeOutline(
 
     TypeOutline inside(String container) {
         return new TypeOutline(container + type, false, containsItself, constants, fields);
+    }
+
+    /** Returns an outline with the kinds of both, or empty if the two differ in more than the kinds of their objects. */
+    Optional<TypeOutline> joinKinds(TypeOutline other) {
+        if (!type.equals(other.type)
+                || isPrimitive != other.isPrimitive
+                || containsItself != other.containsItself
+                || fields.size() != other.fields.size()
+                || !(type.endsWith(OBJECT) || constants.equals(other.constants))) {
+            return Optional.empty();
+        }
+        List<NamedField> joined = new ArrayList<>();
+        for (NamedField field : fields) {
+            NamedField twin = other.fields.get(joined.size());
+            Optional<TypeOutline> both = field.outline.joinKinds(twin.outline);
+            if (both.isEmpty() || !field.name.equals(twin.name) || !field.aliases.equals(twin.aliases)) {
+                return Optional.empty();
+            }
+            joined.add(new NamedField(field.name, field.aliases, both.get()));
+        }
+        Set<String> kinds = new LinkedHashSet<>(constants);
+        kinds.addAll(other.constants);
+        if (constants.isEmpty() != other.constants.isEmpty()) {
+            kinds.add(NO_KIND);
+        }
+        return Optional.of(new TypeOutline(type, isPrimitive, containsItself, List.copyOf(kinds), List.copyOf(joined)));
     }
 
     /** Returns the entry among an object's constants for one value of a kind that is an enum. */

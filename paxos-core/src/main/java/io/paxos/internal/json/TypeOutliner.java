@@ -183,7 +183,10 @@ final class TypeOutliner {
     }
 
     private static NamedField ofTwoKinds(NamedField one, NamedField other) {
-        return one.outline().equals(other.outline()) ? one : new NamedField(one.name(), one.aliases(), any());
+        return new NamedField(
+                one.name(),
+                one.aliases(),
+                one.outline().joinKinds(other.outline()).orElseGet(TypeOutliner::any));
     }
 
     private static List<Class<?>> kindsOf(Class<?> type) {

@@ -92,6 +92,40 @@ final class TypeOutlineTest {
         }
     }
 
+    sealed interface Price {}
+
+    record Net(int cents) implements Price {}
+
+    record Gross(int cents) implements Price {}
+
+    sealed interface Offer {}
+
+    record ToFirm(Net price, Net deposit, int days) implements Offer {}
+
+    record ToPerson(Gross price, Parcel deposit, String days) implements Offer {}
+
+    @Test
+    void aFieldOfTwoKindsKeepsItsOutlineIfOnlyTheNamesOfKindsDiffer() {
+        for (Jackson jackson : List.of(JsonSamples.JACKSON_2, JsonSamples.JACKSON_3)) {
+            assertEquals(
+                    "object[@type, @type=ToFirm, @type=ToPerson]"
+                            + "(price: object[@type, @type=Net, @type=, @type=Gross](cents: int),"
+                            + " deposit: any, days: any)",
+                    print(new TableJson<>(Offer.class, List.of(jackson)).outline()));
+        }
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = Void.class)
+    @JsonSubTypes(@JsonSubTypes.Type(value = Percent.class, name = "percent"))
+    interface Discount {}
+
+    record Percent(int value) implements Discount {}
+
+    @Test
+    void aDefaultOfVoidAllowsNoObjectWithoutItsKind() {
+        assertEquals("object[@type, @type=percent](value: int)", print(new TableJson<>(Discount.class).outline()));
+    }
+
     @Test
     void bothVersionsOfJacksonGiveTheStoredNamesAndTypes() {
         for (Jackson jackson : List.of(JsonSamples.JACKSON_2, JsonSamples.JACKSON_3)) {

@@ -60,7 +60,10 @@ final class WholeRow {
     static void requireFieldsOfPresent(JsonSlice next, JsonSlice present, Catalog catalog) {
         List<String> missing = new ArrayList<>();
         addMissing(next, present, catalog.row(), "", "", catalog.retired(), missing);
-        checkArgument(missing.isEmpty(), "put replaces the whole row, but the value lacks the fields " + missing);
+        checkArgument(
+                missing.isEmpty(),
+                "put replaces the whole row, but the value lacks the fields " + missing
+                        + "; add them, or name the new kind if an object changes its kind");
     }
 
     private static boolean changesKind(List<String> present, List<String> next, FieldForm form) {
