@@ -58,6 +58,8 @@ final class RemoteCall implements Runnable {
     /** Why the call would end now. */
     private String obstacle = "it was queued";
 
+    private @Nullable Thread turnReturner;
+
     /**
      * @param onState receives the state of each run before it
      * @param onEnd runs once, when the call has its end
@@ -84,9 +86,20 @@ final class RemoteCall implements Runnable {
             leaveLine();
             byte[] turnReturn = update.turnReturn();
             if (turnReturn != null) { // A callback of the future may block, and even wait for the same row.
-                Thread.startVirtualThread(() -> returnTurn(turnReturn));
+                turnReturner = Thread.startVirtualThread(() -> returnTurn(turnReturn));
             }
             giveUp(obstacle);
+        }
+    }
+
+    /** Follows {@link #run} on its thread, if the process may end next. */
+    void awaitTurnReturn() {
+        try {
+            if (turnReturner != null) {
+                turnReturner.join();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 

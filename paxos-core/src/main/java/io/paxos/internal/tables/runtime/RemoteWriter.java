@@ -56,7 +56,9 @@ public final class RemoteWriter {
                 return null;
             }
         };
-        new RemoteCall(this, call, state::set, () -> {}).run();
+        var remote = new RemoteCall(this, call, state::set, () -> {});
+        remote.run();
+        remote.awaitTurnReturn();
         return call.end();
     }
 
