@@ -34,6 +34,7 @@ spec:
         - name: server
           image: shop:1 # your image. With "latest" or no tag, every restart of a container could be an update
           command: [java, -Xmx1g, "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseTransparentHugePages",
+            "-XX:FreqInlineSize=50", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6", # a faster first minute
             -jar, /opt/shop/shop.jar]
           env:
             - name: POD_INDEX
