@@ -62,7 +62,7 @@ class ForgedHelloTest {
                     N2, DetailedStatus.of(cluster.node(N2).status()).incarnation());
             stopN2(cluster);
             try (RawConnection forged = RawConnection.to(cluster.port(N1), null)) {
-                assertInstanceOf(ControlFrame.Welcome.class, forged.exchange(helloOf(n2, HIGH_BOOT)));
+                speakFor(n2, forged, cluster);
                 cluster.start(N2, TlsMode.OFF);
                 until(
                         "n1 refuses the real n2, which stops",
@@ -109,11 +109,8 @@ class ForgedHelloTest {
                     N2, DetailedStatus.of(cluster.node(N2).status()).incarnation());
 
             try (RawConnection forged = RawConnection.to(cluster.port(N1), null)) {
-                assertInstanceOf(ControlFrame.Welcome.class, forged.exchange(helloOf(n2, HIGH_BOOT)));
+                speakFor(n2, forged, cluster);
                 until("the real n2 stops", () -> !cluster.node(N2).health().isLive());
-
-                forged.socket.getOutputStream().write(acceptOf(n2, cluster));
-                until("n1 votes for the forged proposal", () -> promisedForgedBallot(cluster, n2));
             }
         }
     }
@@ -141,6 +138,13 @@ class ForgedHelloTest {
                     "n1 remembers no forged hello");
             assertFalse(promisedForgedBallot(cluster, n2));
         }
+    }
+
+    /** Once n1 knows the age of n2, a connection without a frame is only tentative, and keeps no process out. */
+    private static void speakFor(MemberId n2, RawConnection forged, TlsCluster cluster) throws Exception {
+        byte[] helloAndFrame = concat(helloOf(n2, HIGH_BOOT), acceptOf(n2, cluster));
+        assertInstanceOf(ControlFrame.Welcome.class, forged.exchange(helloAndFrame));
+        until("n1 votes for the forged proposal", () -> promisedForgedBallot(cluster, n2));
     }
 
     private void assertRefused(TlsCluster cluster, byte[] bytes) throws Exception {
