@@ -55,7 +55,7 @@ public record TypeOutline(
         return new TypeOutline(container + type, false, containsItself, constants, fields);
     }
 
-    /** Returns an outline with the kinds of both, or empty if they differ in more than the kinds of their objects. */
+    /** Merges two outlines that differ only in the names of kinds. Returns empty if anything else differs. */
     Optional<TypeOutline> joinKinds(TypeOutline other) {
         if (!type.equals(other.type)
                 || isPrimitive != other.isPrimitive

@@ -92,7 +92,7 @@ final class RemoteCall implements Runnable {
         }
     }
 
-    /** Follows {@link #run} on its thread, if the process may end next. */
+    /** Waits until the turn is returned. Call it after {@link #run}, on the same thread, before the process exits. */
     void awaitTurnReturn() {
         try {
             if (turnReturner != null) {
