@@ -36,7 +36,10 @@ class EndReportsSimulationTest {
     /** In this run, n2 learns of its removal between its canvass and the repetition. */
     @Test
     void aRemovedVoterDoesNotRepeatItsCanvass() {
-        TestRuns.ofKind("hosts", SimulationOptions.DEFAULT).run(2_264).assertGood();
+        TestRuns.ofKind("hosts", SimulationOptions.DEFAULT)
+                .asRecorded()
+                .run(2_264)
+                .assertGood();
     }
 
     @Test

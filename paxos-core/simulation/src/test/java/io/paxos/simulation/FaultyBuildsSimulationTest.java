@@ -47,13 +47,19 @@ class FaultyBuildsSimulationTest {
     /** In this run, n2 restarts at a failed command, and is removed before it can announce its retry. */
     @Test
     void aNodeThatIsRemovedWhileItWaitsAnswersItsCallersAtOnce() {
-        TestRuns.ofKind("upgrade-mistakes", OF_NAMED_SEEDS).run(1_620).assertGood();
+        TestRuns.ofKind("upgrade-mistakes", OF_NAMED_SEEDS)
+                .asRecorded()
+                .run(1_620)
+                .assertGood();
     }
 
     /** In this run, four nodes pause at three commands in a row. Each time, only an operator can help. */
     @Test
     void aPauseThatNoSkipCanEndIsReportedAtOnce() {
-        TestRuns.ofKind("upgrade-mistakes", OF_NAMED_SEEDS).run(6_315).assertGood();
+        TestRuns.ofKind("upgrade-mistakes", OF_NAMED_SEEDS)
+                .asRecorded()
+                .run(6_315)
+                .assertGood();
     }
 
     @Test

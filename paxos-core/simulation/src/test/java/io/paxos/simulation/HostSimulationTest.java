@@ -27,6 +27,12 @@ class HostSimulationTest {
         return LongStream.rangeClosed(1, 30);
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void hostsKeepAllProperties(long seed) {
+        assertGoodWithAnswers(HOSTS.run(seed));
+    }
+
     /**
      * In seed 59, a write waits for a permit, and a group is restored with data. Seed 74 restores one after the loss of
      * a host. In seed 133, the bound passes the stored slot of a restored hold. In seed 244, a crowded group loses its
@@ -35,10 +41,12 @@ class HostSimulationTest {
      * In seed 8137, the placement learns late of a leader that is not the planned one.
      */
     @ParameterizedTest
-    @MethodSource("seeds")
     @ValueSource(longs = {59, 74, 133, 244, 376, 1112, 2626, 5845, 8137})
-    void hostsKeepAllProperties(long seed) {
-        RunResult result = HOSTS.run(seed);
+    void hostsKeepAllPropertiesInRecordedRuns(long seed) {
+        assertGoodWithAnswers(HOSTS.asRecorded().run(seed));
+    }
+
+    private static void assertGoodWithAnswers(RunResult result) {
         result.assertGood();
         assertTrue(result.metrics().answered() > 0);
     }

@@ -101,6 +101,7 @@ class SimulationTest {
         FaultPlan faults = TestRuns.CHANGING_MEMBERS.faults().with(FaultClass.STORES_ON_DISK);
         Simulator.of(new KeyValueWorkload(4))
                 .with(TestRuns.CHANGING_MEMBERS.withFaults(faults))
+                .asRecorded()
                 .run(seed)
                 .assertGood();
     }
@@ -108,7 +109,7 @@ class SimulationTest {
     /** The leader fills 2,048 slots one by one. They must not keep the witness full while clients wait. */
     @Test
     void aSlowMembershipChangeDoesNotFillATinyWitness() {
-        RunResult result = Simulator.of(new CounterWorkload()).run(992);
+        RunResult result = Simulator.of(new CounterWorkload()).asRecorded().run(992);
 
         assertTrue(result.cluster().matches(".*alpha 1024.*a tiny witness.*inFlightSlotsMax=1,.*"), result.cluster());
         result.assertGood();

@@ -44,6 +44,7 @@ class SplitSimulationTest {
         FaultPlan faults = FaultPlan.drawn().with(FaultClass.WITNESS).with(FaultClass.RESTORES);
 
         SPLITS.with(SimulationOptions.DEFAULT.withLoad(30, 1_000).withFaults(faults))
+                .asRecorded()
                 .run(1270)
                 .assertGood();
     }
@@ -51,13 +52,19 @@ class SplitSimulationTest {
     /** A replica loses both snapshots and the sector with its trim record. Its log still has the trimmed slots. */
     @Test
     void aReplicaMayReplayItsLogAfterLosingATrimRecord() {
-        SPLITS.with(SimulationOptions.DEFAULT.withLoad(30, 1_000)).run(6696).assertGood();
+        SPLITS.with(SimulationOptions.DEFAULT.withLoad(30, 1_000))
+                .asRecorded()
+                .run(6696)
+                .assertGood();
     }
 
     /** After one full backlog, the parent applies from its journal. The load never pauses, but it must get ready. */
     @Test
     void aParentThatFellBehindUnderASteadyLoadSplits() {
-        SPLITS.with(SimulationOptions.DEFAULT.withLoad(30, 1_000)).run(13_879).assertGood();
+        SPLITS.with(SimulationOptions.DEFAULT.withLoad(30, 1_000))
+                .asRecorded()
+                .run(13_879)
+                .assertGood();
     }
 
     @Test

@@ -170,6 +170,14 @@ public final class Simulator<S, I, O> {
         return withOverrides(overrides.withCommitTime());
     }
 
+    /**
+     * Returns a copy for a seed that a test has recorded. Its logs keep no epochs, and take no silent member out unless
+     * builds are faulty. Both change the course of a run, and some of those seeds are one in 20,000.
+     */
+    public Simulator<S, I, O> asRecorded() {
+        return withOverrides(overrides.asRecorded());
+    }
+
     /** Call this last, because the other methods drop the upgrades. */
     public Simulator<S, I, O> withUpgrades(Function<SimulatedCluster, Upgrades> ofLog) {
         return withOverrides(overrides.with(ofLog));

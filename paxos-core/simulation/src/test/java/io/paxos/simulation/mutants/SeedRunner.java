@@ -27,7 +27,7 @@ public final class SeedRunner implements BiFunction<Long, String, String[]> {
 
     static Simulator<?, ?, ?> simulationOf(RunKind kind) {
         var simulation = Simulator.of(new KeyValueWorkload(4)).with(kind.options());
-        return switch (kind) {
+        Simulator<?, ?, ?> ofKind = switch (kind) {
             case COMMIT_TIME -> simulation.withCommitTime();
             case UPGRADES -> TestRuns.ofKind("upgrades", kind.options());
             case MISTAKES -> TestRuns.ofKind("time-mistakes", kind.options());
@@ -38,5 +38,6 @@ public final class SeedRunner implements BiFunction<Long, String, String[]> {
             case TRANSACTIONS, WITNESS_HOSTS -> simulation.withTransactions();
             default -> simulation;
         };
+        return ofKind.asRecorded();
     }
 }

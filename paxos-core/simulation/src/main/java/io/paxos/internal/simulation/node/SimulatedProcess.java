@@ -175,8 +175,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
                 new SimulatedPorts(this, parts, recovered.boot()),
                 NodeSeeds.draw(node.random()));
         this.driver = core.driver();
-        // Those entries change the course of a run. Recorded seeds in which no command throws must stay valid.
-        if (!cluster.epochChecks().keepsEpochs() && !cluster.upgrades().hasFaultyBuilds()) {
+        if (cluster.config().isRecorded && !cluster.upgrades().hasFaultyBuilds()) {
             driver.attendance().keepAllIn();
         }
         core.enter(parts.environment());
@@ -229,7 +228,9 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
         DurableState recovered = journal.recovered();
         var applier = new LogApplier(
                 machine, rules, SessionId.ofNode(recovered.self()), recovered.boot(), DIGEST_EVERY_SLOTS);
-        cluster.epochChecks().prepare(applier.state());
+        if (cluster.config().isRecorded) {
+            applier.state().omitEpochs();
+        }
         return NodeWorkers.assemble(
                 journal,
                 node.disk(),

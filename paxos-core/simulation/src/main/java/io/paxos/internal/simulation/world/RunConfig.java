@@ -96,6 +96,10 @@ public final class RunConfig {
 
     private final PreferredLeaders preferredLeaders;
     final Function<SimulatedCluster, Upgrades> upgrades;
+
+    /** See {@link RunOverrides#isRecorded}. */
+    public final boolean isRecorded;
+
     private LogRetention retention;
     public final ExchangeLimits exchangeLimits;
 
@@ -106,6 +110,7 @@ public final class RunConfig {
             SplittableRandom separateRandom,
             RunOverrides overrides) {
         this.upgrades = overrides.upgrades();
+        this.isRecorded = overrides.isRecorded();
         boolean defaults = overrides.nodeDefaults();
         this.options = options;
         FaultPlan plan = options.faults();

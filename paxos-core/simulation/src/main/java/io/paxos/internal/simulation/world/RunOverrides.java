@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param commitTime whether the nodes have a time of day, and give it to their entries
  * @param upgrades creates the upgrades of each log
  * @param scene follows the random faults in a run of one log, or is null
+ * @param isRecorded whether the logs keep no epochs, and take a member out only in runs with faulty builds
  */
 public record RunOverrides(
         @Nullable QuorumSystem quorums,
@@ -29,35 +30,51 @@ public record RunOverrides(
         boolean exchange,
         boolean commitTime,
         Function<SimulatedCluster, Upgrades> upgrades,
-        @Nullable FaultScene scene) {
+        @Nullable FaultScene scene,
+        boolean isRecorded) {
 
     public static final RunOverrides NONE = new RunOverrides(null, false, false, false);
 
     public RunOverrides(@Nullable QuorumSystem quorums, boolean exactTiming, boolean nodeDefaults, boolean hosts) {
-        this(quorums, exactTiming, nodeDefaults, hosts, false, false, false, log -> Upgrades.NONE, null);
+        this(quorums, exactTiming, nodeDefaults, hosts, false, false, false, log -> Upgrades.NONE, null, false);
     }
 
     public RunOverrides with(Function<SimulatedCluster, Upgrades> ofLog) {
-        return new RunOverrides(quorums, exactTiming, nodeDefaults, hosts, splits, exchange, commitTime, ofLog, scene);
+        return new RunOverrides(
+                quorums, exactTiming, nodeDefaults, hosts, splits, exchange, commitTime, ofLog, scene, isRecorded);
     }
 
     public RunOverrides withScene(FaultScene other) {
         return new RunOverrides(
-                quorums, exactTiming, nodeDefaults, hosts, splits, exchange, commitTime, upgrades, other);
+                quorums, exactTiming, nodeDefaults, hosts, splits, exchange, commitTime, upgrades, other, isRecorded);
     }
 
     public RunOverrides with(@Nullable QuorumSystem otherQuorums, boolean isExact) {
         return new RunOverrides(
-                otherQuorums, isExact, nodeDefaults, hosts, splits, exchange, commitTime, NONE.upgrades, scene);
+                otherQuorums,
+                isExact,
+                nodeDefaults,
+                hosts,
+                splits,
+                exchange,
+                commitTime,
+                NONE.upgrades,
+                scene,
+                isRecorded);
     }
 
     public RunOverrides withCommitTime() {
         return new RunOverrides(
-                quorums, exactTiming, nodeDefaults, hosts, splits, exchange, true, NONE.upgrades, scene);
+                quorums, exactTiming, nodeDefaults, hosts, splits, exchange, true, NONE.upgrades, scene, isRecorded);
+    }
+
+    public RunOverrides asRecorded() {
+        return new RunOverrides(
+                quorums, exactTiming, nodeDefaults, hosts, splits, exchange, commitTime, upgrades, scene, true);
     }
 
     public RunOverrides onHosts(boolean withSplits, boolean withExchange) {
         return new RunOverrides(
-                null, exactTiming, false, true, withSplits, withExchange, commitTime, NONE.upgrades, null);
+                null, exactTiming, false, true, withSplits, withExchange, commitTime, NONE.upgrades, null, isRecorded);
     }
 }

@@ -80,7 +80,7 @@ public final class SimulatedCluster {
         this.recorder = recorder;
         this.config = config;
         this.storeChecks = new StoreChecks(recorder);
-        this.epochChecks = new EpochChecks(recorder, scheduler.seed);
+        this.epochChecks = new EpochChecks(recorder);
         this.stateMachines = stateMachines;
         this.upgrades = config.upgrades.apply(this);
         this.driverOptions = config.driverOptions().withAutomaticReleaseMax(upgrades.automaticReleaseMax());

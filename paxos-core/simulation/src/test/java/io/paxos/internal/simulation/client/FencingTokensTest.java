@@ -17,6 +17,7 @@ class FencingTokensTest {
 
         Simulator.of(new KeyValueWorkload(4))
                 .with(SimulationOptions.DEFAULT.withFaults(faults))
+                .asRecorded()
                 .run(1297)
                 .assertGood();
     }

@@ -92,7 +92,7 @@ public final class OwnAttendance {
         return reader.attendance();
     }
 
-    /** Lets this node take no member out, in a simulated log without failed commands. Call it before any iteration. */
+    /** Lets this node take no member out, so that a recorded seed keeps its course. Call it before any iteration. */
     public void keepAllIn() {
         keepsAllIn = true;
     }
