@@ -29,6 +29,7 @@ import io.paxos.typed.Codec;
 import io.paxos.typed.Codecs;
 import io.paxos.typed.Transition;
 import io.paxos.typed.ValueMachine;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -140,6 +141,32 @@ class UndoneCommandTest {
             assertEquals(BAD_TEXT, rejectionOf(results.get(1)));
             assertEquals(3, Codec.LONG.decode(results.get(2).join()));
             awaitCount(cluster, 3);
+        }
+    }
+
+    /** The log cannot excuse that voter. Only its file {@code applied} shows that the command is new to it. */
+    @Test
+    void aVoterThatEndsInTheSameMomentNeedsNoForceAfterItsRestart() {
+        try (var cluster = TestCluster.builder(VALUE::faulty)
+                .configure(node -> node.heartbeat(Duration.ofMillis(600))
+                        .electionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(3)))
+                .start()) {
+            PaxosNode leader = cluster.leader();
+            PaxosNode lost = cluster.followers().getFirst();
+            add(lost, "a");
+            cluster.isolate(lost);
+            var results = submitAll(leader, List.of("bad", "b"));
+            // The leader looks for absent members once in a heartbeat. Rarely, it finds this one before the command.
+            cluster.await(
+                    "the wait or the skip",
+                    () -> results.getFirst().isDone()
+                            || leader.health().reasons().toString().contains("has not answered"));
+
+            cluster.restart(lost);
+            cluster.heal();
+
+            assertEquals(BAD_TEXT, rejectionOf(results.getFirst()));
+            awaitCount(cluster, 2);
         }
     }
 
