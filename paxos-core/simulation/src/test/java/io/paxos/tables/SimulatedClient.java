@@ -17,6 +17,7 @@ import io.paxos.internal.tables.batch.RemoteUpdate;
 import io.paxos.internal.tables.batch.UpdateAttempt;
 import io.paxos.internal.tables.batch.UpdateCall;
 import io.paxos.internal.tables.remote.RemoteRows;
+import io.paxos.internal.tables.remote.TableQuery;
 import io.paxos.internal.tables.state.BatchSender;
 import io.paxos.typed.Codec;
 import java.util.ArrayList;
@@ -263,8 +264,8 @@ final class SimulatedClient implements SimulatedCaller {
         }
 
         @Override
-        public void send(byte[] query) {
-            deliver(ReadLevel.LOCAL, query, drawDelay(), _ -> {});
+        public void end(long capture) {
+            deliver(ReadLevel.LOCAL, new TableQuery.EndReads(List.of(capture)).encode(), drawDelay(), _ -> {});
         }
 
         private void deliver(

@@ -14,6 +14,11 @@ public interface MemberLink {
     @FunctionalInterface
     interface MemberQueries {
         CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout);
+
+        /** Returns a number that tells this member from the link's other ones. It may change until the first answer. */
+        default int member() {
+            return 0;
+        }
     }
 
     MemberQueries toOneMember();

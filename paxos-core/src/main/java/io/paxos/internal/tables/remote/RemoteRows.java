@@ -31,8 +31,8 @@ public final class RemoteRows implements OpenState {
         /** Waits for the answer, or throws a {@link PaxosException}. */
         ReadResult<byte[]> ask(ReadLevel level, byte[] query);
 
-        /** Sends a query whose answer and failure do not matter. Never blocks. */
-        void send(byte[] query);
+        /** Tells the member that it may drop a capture. Never blocks. */
+        void end(long capture);
     }
 
     /** Beyond this size, the rows are forgotten. The member still has them. */
@@ -206,7 +206,7 @@ public final class RemoteRows implements OpenState {
     public void close() {
         if (mayHoldCapture) {
             mayHoldCapture = false;
-            port.send(new TableQuery.EndRead(capture).encode());
+            port.end(capture);
         }
     }
 }

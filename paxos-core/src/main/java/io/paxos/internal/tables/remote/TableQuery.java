@@ -5,6 +5,7 @@ import static io.paxos.internal.base.Checks.checkArgument;
 
 import io.paxos.internal.base.AllowedRange;
 import io.paxos.internal.tables.state.KeySpan;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** A query of the tables of one member. None changes the state. */
@@ -12,7 +13,7 @@ import java.util.List;
 public sealed interface TableQuery {
     short MAGIC = 0x7471;
 
-    /** Maximum number of ranges or tables in one query. */
+    /** Maximum number of ranges, tables or captures in one query. */
     int ITEMS_MAX = 512;
 
     /**
@@ -28,8 +29,8 @@ public sealed interface TableQuery {
         public static final long OPENS = -1;
     }
 
-    /** Ends a capture. The answer is empty. */
-    record EndRead(long capture) implements TableQuery {}
+    /** Ends at least one capture. The answer is empty. */
+    record EndReads(List<Long> captures) implements TableQuery {}
 
     /** Asks for a number that changes with each write to a table. */
     record ReadVersion(byte[] prefix) implements TableQuery {}
@@ -65,9 +66,12 @@ public sealed interface TableQuery {
                         QueryFields.writeSpan(out, span);
                     }
                 }
-                case EndRead end -> {
+                case EndReads end -> {
                     out.write(2);
-                    out.writeLong(end.capture);
+                    out.writeInt(end.captures.size());
+                    for (long capture : end.captures) {
+                        out.writeLong(capture);
+                    }
                 }
                 case ReadVersion version -> {
                     out.write(3);
@@ -106,7 +110,7 @@ public sealed interface TableQuery {
                             (int) AllowedRange.require("rows of a range", in.getInt(), 1, Integer.MAX_VALUE),
                             QueryFields.readFlag(in),
                             QueryFields.readList(in, ITEMS_MAX, QueryFields::readSpan));
-                case 2 -> new EndRead(in.getLong());
+                case 2 -> new EndReads(QueryFields.readList(in, ITEMS_MAX, ByteBuffer::getLong));
                 case 3 -> new ReadVersion(QueryFields.readPrefix(in));
                 case 4 -> {
                     var usage = new ReadUsage(QueryFields.readList(in, ITEMS_MAX, QueryFields::readPrefix));

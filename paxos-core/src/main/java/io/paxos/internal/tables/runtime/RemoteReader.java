@@ -26,10 +26,8 @@ public final class RemoteReader {
     /** The link ends a query at its timeout, unless this thread keeps the link from running. */
     private static final long GRACE_MILLIS = 1_000;
 
-    /** The member ends a capture by itself if this query does not reach it. */
-    private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
-
     private final MemberLink link;
+    private final CaptureEnds ends = new CaptureEnds();
     private volatile @Nullable TableSettings settings;
     private volatile boolean isClosed;
 
@@ -47,8 +45,8 @@ public final class RemoteReader {
             }
 
             @Override
-            public void send(byte[] query) {
-                var _ = member.query(ReadLevel.LOCAL, query, END_TIMEOUT);
+            public void end(long capture) {
+                ends.add(member, capture);
             }
         };
         return new RemoteRows(port, level, ThreadLocalRandom.current().nextLong(), this::onSettings);

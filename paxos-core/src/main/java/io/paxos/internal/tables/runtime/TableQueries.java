@@ -58,8 +58,8 @@ public final class TableQueries {
         }
         return switch (TableQuery.decode(query)) {
             case TableQuery.ReadRows rows -> answer(rows, nowMillis);
-            case TableQuery.EndRead end -> {
-                end(end.capture());
+            case TableQuery.EndReads(List<Long> ended) -> {
+                ended.forEach(this::end);
                 yield new byte[0];
             }
             case TableQuery.ReadVersion version ->

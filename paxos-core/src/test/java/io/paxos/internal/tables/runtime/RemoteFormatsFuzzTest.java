@@ -56,7 +56,7 @@ final class RemoteFormatsFuzzTest {
                 "query-rows",
                 rows,
                 "query-end",
-                new TableQuery.EndRead(9).encode(),
+                new TableQuery.EndReads(List.of(9L)).encode(),
                 "query-version",
                 new TableQuery.ReadVersion(RemoteReadsFixture.PREFIX).encode(),
                 "query-usage",

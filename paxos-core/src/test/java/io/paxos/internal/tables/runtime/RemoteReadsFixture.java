@@ -69,7 +69,7 @@ final class RemoteReadsFixture implements RemoteRows.QueryPort {
     }
 
     @Override
-    public void send(byte[] query) {
-        var _ = queries.answer(query, nowMillis);
+    public void end(long capture) {
+        var _ = answer(new TableQuery.EndReads(List.of(capture)));
     }
 }

@@ -117,7 +117,7 @@ class TableQueriesTest {
         member.put(1, new byte[1]);
         try (OpenState own = reads.open()) {
             var _ = queries.answer(new TableQuery.ReadRows(1, -1, 1, false, List.of()).encode(), 0);
-            var _ = queries.answer(new TableQuery.EndRead(1).encode(), 0);
+            var _ = queries.answer(new TableQuery.EndReads(List.of(1L)).encode(), 0);
             member.put(1, new byte[2]);
 
             reads.trim(member.replica.usage());

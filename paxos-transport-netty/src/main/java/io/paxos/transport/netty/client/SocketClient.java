@@ -320,7 +320,17 @@ final class SocketClient implements PaxosClient, ClusterLink {
     @Override
     public MemberQueries toOneMember() {
         var series = new NodeAffinity();
-        return (level, query, timeout) -> query(level, query, timeout, series);
+        return new MemberQueries() {
+            @Override
+            public CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout) {
+                return SocketClient.this.query(level, query, timeout, series);
+            }
+
+            @Override
+            public int member() {
+                return series.node();
+            }
+        };
     }
 
     private CompletableFuture<ReadResult<byte[]>> query(
