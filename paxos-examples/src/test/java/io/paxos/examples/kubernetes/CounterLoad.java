@@ -26,7 +26,7 @@ final class CounterLoad {
     CounterLoad(ControlPlane plane, Application application) {
         this.plane = plane;
         this.application = application;
-        Background.repeat("load", Duration.ofMillis(100), this::write);
+        Background.repeat("load", Duration.ofMillis(250), this::write);
     }
 
     private synchronized void write() {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.examples.kv.ClassArchive;
+import io.paxos.examples.kv.CurrentServer;
 import io.paxos.examples.kv.Tools;
 import io.paxos.examples.manual.MarkdownPage;
 import java.io.IOException;
@@ -58,8 +59,9 @@ final class KubernetesPlay {
     private KubernetesPlay(Path home, Path jar, Application application) throws IOException, GeneralSecurityException {
         this.application = application;
         this.set = application.names().set();
-        this.functions = "paxos_kv() { java -XX:TieredStopAtLevel=1 -jar '" + jar + "' \"$@\"; }\n" + PodExec.KUBECTL
-                + commandsOf("Update the pods", 0) + commandsOf("Run paxos-kv in a pod", 0);
+        this.functions =
+                "paxos_kv() { java " + String.join(" ", CurrentServer.SHORT_RUN) + " -jar '" + jar + "' \"$@\"; }\n"
+                        + PodExec.KUBECTL + commandsOf("Update the pods", 0) + commandsOf("Run paxos-kv in a pod", 0);
         Sandbox.createNetwork();
         this.manifest = set.equals("kv") ? "docs/kubernetes.yaml" : "docs/kubernetes-spring.yaml";
         Files.createDirectory(home.resolve("docs"));

@@ -21,19 +21,29 @@ import java.util.List;
 import java.util.OptionalLong;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** The key-value server of {@code docs/kubernetes.yaml}. */
-record KvApplication(Path home) implements Application {
+final class KvApplication implements Application {
     private static final String DECODING = "KvCommand command = KvCommand.decode(entry.command());";
     private static final PlantedBug BUG = new PlantedBug(
             KvStateMachine.class,
             DECODING,
             "if (new String(entry.command()).contains(\"" + POISON + "\")) throw new IllegalStateException(\"a bug\");"
                     + DECODING);
+
+    private final Path home;
+
+    /** Created at the first write, when the secret exists. */
+    private @Nullable JedisClientConfig tls;
+
+    KvApplication(Path home) {
+        this.home = home;
+    }
 
     @Override
     public Names names() {
@@ -57,7 +67,7 @@ record KvApplication(Path home) implements Application {
 
     @Override
     public OptionalLong increment(String address, String counter) {
-        try (Jedis client = new Jedis(address, 7001, withTls())) {
+        try (Jedis client = new Jedis(address, 7001, tls())) {
             client.auth(
                     "admin", Files.readString(home.resolve("admin.password")).strip());
             return OptionalLong.of(client.incr(counter));
@@ -66,6 +76,13 @@ record KvApplication(Path home) implements Application {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
+    }
+
+    private synchronized JedisClientConfig tls() throws IOException {
+        if (tls == null) {
+            tls = withTls();
+        }
+        return tls;
     }
 
     @SuppressWarnings("deprecation") // SslOptions accepts a trust store only as a file

@@ -43,7 +43,11 @@ final class PodInputs {
     List<String> variables(String address) {
         Map<String, String> variables = serviceLinks();
         variables.put("HOSTNAME", pod.at("/metadata/name").asString());
-        variables.put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"); // All pods share this machine's processors.
+        // All pods share this machine's processors.
+        variables.put(
+                "JAVA_TOOL_OPTIONS",
+                "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4"
+                        + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
         for (JsonNode entry : container.path("env")) {
             variables.put(entry.path("name").asString(), valueOf(entry, variables, address));
         }

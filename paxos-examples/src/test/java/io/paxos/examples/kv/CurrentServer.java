@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * Starts the program of this build: {@code paxos-kv.jar} in Maven's integration tests, and the class path elsewhere.
  *
- * <p>The tests start dozens of JVMs. A class data archive spares each of them the loading of the same classes.
+ * <p>The tests start hundreds of JVMs. An AOT cache spares each of them the loading and linking of the same classes.
  */
 public final class CurrentServer {
 
@@ -22,6 +22,7 @@ public final class CurrentServer {
     public static final List<String> SHORT_RUN = List.of(
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
+            "-XX:CompileThresholdScaling=4",
             "-XX:-UsePerfData",
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:ArchiveRelocationMode=0",
@@ -41,52 +42,54 @@ public final class CurrentServer {
                     System.getProperty("java.class.path"),
                     Main.class.getName());
         }
-        return withArchive("-jar", JAR);
+        return withCache("-jar", JAR);
     }
 
-    /** Like {@link #program()}, for a main class of the tests. The archive requires that the jar comes first. */
+    /** Like {@link #program()}, for a main class of the tests. The cache requires that the jar comes first. */
     public static List<String> program(Class<?> main) {
         String classPath = System.getProperty("java.class.path");
         return JAR.isEmpty()
                 ? List.of("-cp", classPath, main.getName())
-                : withArchive("-cp", JAR + File.pathSeparator + classPath, main.getName());
+                : withCache("-cp", JAR + File.pathSeparator + classPath, main.getName());
     }
 
-    private static synchronized List<String> withArchive(String... program) {
+    private static synchronized List<String> withCache(String... program) {
         try {
-            return Stream.concat(
-                            Stream.of("-XX:SharedArchiveFile=" + classArchive(), "-Xlog:cds*=off"), Stream.of(program))
+            return Stream.concat(Stream.of("-XX:AOTCache=" + cache(), "-Xlog:aot*=off,cds*=off"), Stream.of(program))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** The first test JVM creates the archive. A JVM ignores an archive that is missing or incompatible. */
-    private static Path classArchive() throws IOException {
+    /** The first test JVM creates the cache. A JVM ignores one that is missing or incompatible. */
+    private static Path cache() throws IOException {
         Path jar = Path.of(JAR);
-        Path directory = Files.createDirectories(jar.resolveSibling("class-archive"));
-        Path archive = directory.resolve("server.jsa");
+        Path directory = Files.createDirectories(jar.resolveSibling("aot-cache"));
+        Path cache = directory.resolve("server.aot");
         Path run = directory.resolve("run-" + Files.getLastModifiedTime(jar).toMillis());
         try (FileChannel lock =
                 FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
             if (!Files.exists(run)) {
-                recordClasses(Files.createDirectory(run), archive);
+                recordClasses(Files.createDirectory(run), cache);
             }
         }
-        return archive;
+        return cache;
     }
 
-    private static void recordClasses(Path home, Path archive) {
+    private static void recordClasses(Path home, Path cache) {
+        String recording = "-XX:AOTConfiguration=" + home.resolve("recording");
         try (KvCluster cluster = new KvCluster(home);
                 KvClient client = new KvClient()) {
-            cluster.start(0, List.of("-XX:ArchiveClassesAtExit=" + archive, "-jar", JAR), cluster.remoteOption(0));
+            cluster.start(0, List.of("-XX:AOTMode=record", recording, "-jar", JAR), cluster.remoteOption(0));
             cluster.embed(1, List.of());
             cluster.embed(2, List.of());
             cluster.awaitReady(0);
             client.callUntilAnswered(cluster.port(0), "SET a 1");
             cluster.stop(0);
         }
+        List<String> creation = List.of("-XX:AOTMode=create", recording, "-XX:AOTCache=" + cache, "-cp", JAR);
+        Tools.must(KvCluster.java(SHORT_RUN, creation, List.of()).toArray(String[]::new));
     }
 }
