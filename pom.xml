@@ -703,6 +703,7 @@
         </configuration>
         <executions>
           <!-- These tests only compute. Two threads share one JVM, so that the JIT compiles their code once. -->
+          <!-- Each planted bug loads a new copy of the library, so the optimizing JIT would not pay off for those. -->
           <execution>
             <id>simulation</id>
             <goals>
@@ -710,7 +711,7 @@
             </goals>
             <phase>${test.ownJvmsPhase}</phase>
             <configuration>
-              <excludedGroups>!simulation,${thorough.excludedTags}</excludedGroups>
+              <excludedGroups>!simulation,planted,${thorough.excludedTags}</excludedGroups>
               <forkCount>1</forkCount>
               <argLine>${test.jvm} -Xmx2g -Xmn256m ${simulation.jvm.jit}</argLine>
               <runOrder>alphabetical</runOrder>
@@ -806,7 +807,7 @@
     <profile>
       <id>gate</id>
       <properties>
-        <test.excludedTags>simulation,exclusive</test.excludedTags>
+        <test.excludedTags>simulation &amp; !planted,exclusive</test.excludedTags>
         <it.excludedTags>exclusive</it.excludedTags>
         <test.ownJvmsPhase>test</test.ownJvmsPhase>
         <it.ownJvmsPhase>verify</it.ownJvmsPhase>
@@ -827,7 +828,7 @@
     <profile>
       <id>thorough</id>
       <properties>
-        <test.excludedTags>simulation,exclusive</test.excludedTags>
+        <test.excludedTags>simulation &amp; !planted,exclusive</test.excludedTags>
         <it.excludedTags>exclusive</it.excludedTags>
         <test.ownJvmsPhase>test</test.ownJvmsPhase>
         <it.ownJvmsPhase>verify</it.ownJvmsPhase>

@@ -15,6 +15,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import javax.tools.ToolProvider;
 
@@ -23,8 +24,12 @@ public record PlantedBug(Class<?> target, String original, String replacement) {
 
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
-    /** Compiles the bug into {@code output}, and runs a test method that must fail. Returns the failure's text. */
-    public String failureOf(Class<?> testClass, String methodName, Path output)
+    /**
+     * Compiles the bug into {@code output}, and runs a test method that must fail. Returns the failure's text.
+     *
+     * @param seeds the arguments of that method, each a {@code long}
+     */
+    public String failureOf(Class<?> testClass, String methodName, Path output, Long... seeds)
             throws IOException, ReflectiveOperationException {
         compile(output);
         List<URL> urls = new ArrayList<>(List.of(output.toUri().toURL()));
@@ -34,11 +39,13 @@ public record PlantedBug(Class<?> target, String original, String replacement) {
         try (var loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             Class<?> type = loader.loadClass(testClass.getName());
             Constructor<?> constructor = type.getDeclaredConstructor();
-            Method test = type.getDeclaredMethod(methodName);
+            Method test = type.getDeclaredMethod(
+                    methodName, Collections.nCopies(seeds.length, long.class).toArray(Class<?>[]::new));
             constructor.setAccessible(true);
             test.setAccessible(true);
             Object instance = constructor.newInstance();
-            return String.valueOf(assertThrows(InvocationTargetException.class, () -> test.invoke(instance))
+            return String.valueOf(assertThrows(
+                            InvocationTargetException.class, () -> test.invoke(instance, (Object[]) seeds))
                     .getCause());
         }
     }

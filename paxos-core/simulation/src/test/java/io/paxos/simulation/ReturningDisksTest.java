@@ -65,25 +65,30 @@ class ReturningDisksTest {
     }
 
     /** {@link PlantedBug} calls this with the changed class. */
-    void searchUntilAViolation() {
-        search(1, PLANTED_SEEDS_MAX);
+    void searchUntilAViolation(long firstSeed) {
+        search(firstSeed, PLANTED_SEEDS_MAX);
     }
 
-    record Guard(String targetClass, String original, String replacement) {}
+    /** @param firstSeed begins the search. It is the seed that has found the bug, but a later one may do so too */
+    record Guard(long firstSeed, String targetClass, String original, String replacement) {}
 
     static Stream<Guard> guards() {
         String ledger = "transport.AgeLedger";
         String agreement = "protocol.FoundingAgreement";
         return Stream.of(
-                new Guard(ledger, "seen == null || durable.mayHaveHad(seen)", "true"),
-                new Guard(ledger, "stored.sightings().forEach(each -> sightings.put(each.peer().node(), each));", ""),
-                new Guard("transport.StoredAges", "encode());\n        directory.force();", "encode());"),
-                new Guard("transport.StoredAges", " && last.step() >= age.step()", ""),
+                new Guard(2, ledger, "seen == null || durable.mayHaveHad(seen)", "true"),
                 new Guard(
-                        "transport.StoredAges", "last.process() == age.process() && last.step() >= age.step()", "true"),
-                new Guard(agreement, " || !isPermitted", ""),
-                new Guard(agreement, "survivor = from;", ""),
-                new Guard("node.work.PermitWatch", "permit.revoke();", ""));
+                        2, ledger, "stored.sightings().forEach(each -> sightings.put(each.peer().node(), each));", ""),
+                new Guard(1, "transport.StoredAges", "encode());\n        directory.force();", "encode());"),
+                new Guard(2, "transport.StoredAges", " && last.step() >= age.step()", ""),
+                new Guard(
+                        2,
+                        "transport.StoredAges",
+                        "last.process() == age.process() && last.step() >= age.step()",
+                        "true"),
+                new Guard(1, agreement, " || !isPermitted", ""),
+                new Guard(22, agreement, "survivor = from;", ""),
+                new Guard(1, "node.work.PermitWatch", "permit.revoke();", ""));
     }
 
     @Tag("planted")
@@ -92,7 +97,7 @@ class ReturningDisksTest {
     void theSearchFindsTheRemovalOfAGuard(Guard guard, @TempDir Path output) throws Exception {
         Class<?> target = Class.forName("io.paxos.internal." + guard.targetClass());
         String failure = new PlantedBug(target, guard.original(), guard.replacement())
-                .failureOf(ReturningDisksTest.class, "searchUntilAViolation", output);
+                .failureOf(ReturningDisksTest.class, "searchUntilAViolation", output, guard.firstSeed());
 
         assertTrue(failure.contains("-Ddisks.first="), failure);
     }

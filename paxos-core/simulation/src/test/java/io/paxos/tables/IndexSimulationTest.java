@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.Effort;
 import io.paxos.build.PlantedBug;
+import io.paxos.tables.TableSimulationTest.Trap;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +25,6 @@ class IndexSimulationTest {
     private static final TableSeeds SEEDS = new TableSeeds("indexes.seed", seed -> new TableRun(seed).withIndexes());
     private static final int PLANTED_SEEDS_MAX = 200;
 
-    /** A property reaches the copy of this class that runs with the bug. */
-    private static final String FIRST_SEED = "indexes.planted.seed";
-
     @Test
     void eachIndexEqualsItsTableAndEachMigrationRunsOnceUnderAllFaults() {
         int seeds = Integer.getInteger("indexes.seeds", Effort.of(30, 10_000));
@@ -40,86 +38,78 @@ class IndexSimulationTest {
     }
 
     /** {@link PlantedBug} calls this with the changed class. */
-    void searchUntilAViolation() {
-        SEEDS.search(Long.getLong(FIRST_SEED), PLANTED_SEEDS_MAX);
+    void searchUntilAViolation(long firstSeed) {
+        SEEDS.searchForPlantedBug(firstSeed, PLANTED_SEEDS_MAX);
     }
 
-    /** @param firstSeed begins the search. It is the seed that has found the bug, but a later one may do so too */
-    record IndexTrap(String name, long firstSeed, String targetClass, String original, String replacement) {
-        @Override
-        public String toString() {
-            return name;
-        }
-    }
-
-    static Stream<IndexTrap> traps() {
+    static Stream<Trap> traps() {
         return Stream.of(
-                new IndexTrap(
+                new Trap(
                         "a change of the catalog does not conflict with writes in flight",
-                        13,
+                        27,
                         "internal.tables.state.CatalogGuard",
                         "state.catalogVersionMax <= captureVersion",
                         "true"),
-                new IndexTrap(
+                new Trap(
                         "a unique value is no read of an absence",
                         24,
                         "internal.tables.state.BatchValidator",
                         "int[] left = {scan.count()};",
                         "if (scan.count() == 0 && scan.span().from()[0] == 5) return true;"
                                 + " int[] left = {scan.count()};"),
-                new IndexTrap(
+                new Trap(
                         "a build without the declaration does not maintain the index",
                         1,
                         "tables.OpenTable",
                         "new IndexedRows(update, fit.stored, this)",
                         "new IndexedRows(update, table.indexes.isEmpty() ? Catalog.empty(\"\") : fit.stored, this)"),
-                new IndexTrap(
+                new Trap(
                         "a build without the declaration drops the index",
                         2,
                         "tables.TableFit",
                         "keyed : fields.catalog();",
                         "keyed : fields.catalog()"
                                 + ".withState(_ -> table.indexes.isEmpty(), StoredIndex.State.DROPPING);"),
-                new IndexTrap(
+                new Trap(
                         "writers do not maintain an index that is being built",
-                        1,
+                        5,
                         "internal.tables.catalog.IndexedRows",
                         "if (!index.isMaintained()) {",
                         "if (index.state() != StoredIndex.State.READY) {"),
-                new IndexTrap(
+                new Trap(
                         "a scan uses an index that is being built",
-                        1,
+                        7,
                         "tables.OpenTable",
                         "if (fit.isReady(index)) {",
                         "if (fit.storedOf(index).isPresent()) {"),
-                new IndexTrap(
+                new Trap(
                         "duplicates do not stop the building of a unique index",
-                        52,
+                        68,
                         "internal.tables.catalog.IndexedRows",
                         "insertion(index, key, requireValues(index, key, findMembers(value)))",
                         "insertion(index, key,"
                                 + " new Values(requireValues(index, key, findMembers(value)).bytes(), true))"),
-                new IndexTrap(
+                new Trap(
                         "a dropped index leaves its entries",
                         1,
                         "internal.tables.catalog.CatalogChanges",
                         "!deleteSome(update, CatalogKeys.entriesOf(prefix, index.id()), rowsMax)",
                         "true"),
-                new IndexTrap(
+                new Trap(
                         "a page repeats the last row of the page before it",
-                        1,
+                        2,
                         "internal.tables.catalog.RowPages",
                         "rest = rest.after(",
                         "rest = rest.atLeast("),
-                new IndexTrap(
+                new Trap(
                         "a finished migration runs again",
-                        1,
+                        2,
                         "internal.tables.catalog.RowPages",
                         "update.put(progressKey, FINISHED.clone());",
                         "update.put(progressKey, null);"),
-                new IndexTrap(
+                new Trap(
                         "old code reads a converted field",
-                        7,
+                        18,
                         "internal.tables.catalog.SchemaFit",
                         "reader = _ -> refuse(\"newer code has converted the field \" + path + \"; run that code\");",
                         ""));
@@ -128,11 +118,10 @@ class IndexSimulationTest {
     @Tag("planted")
     @ParameterizedTest
     @MethodSource("traps")
-    void theSimulationFindsAPlantedBug(IndexTrap trap, @TempDir Path output) throws Exception {
-        System.setProperty(FIRST_SEED, Long.toString(trap.firstSeed()));
+    void theSimulationFindsAPlantedBug(Trap trap, @TempDir Path output) throws Exception {
         String failure = new PlantedBug(
                         Class.forName("io.paxos." + trap.targetClass()), trap.original(), trap.replacement())
-                .failureOf(IndexSimulationTest.class, "searchUntilAViolation", output);
+                .failureOf(IndexSimulationTest.class, "searchUntilAViolation", output, trap.firstSeed());
         assertTrue(failure.contains("-Dindexes.seed="), failure);
     }
 }

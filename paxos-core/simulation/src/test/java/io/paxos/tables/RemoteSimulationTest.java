@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.build.Effort;
 import io.paxos.build.PlantedBug;
+import io.paxos.tables.TableSimulationTest.Trap;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -41,29 +42,33 @@ class RemoteSimulationTest {
     }
 
     /** {@link PlantedBug} calls this with the changed class. */
-    void searchUntilAViolation() {
-        SEEDS.search(1, PLANTED_SEEDS_MAX);
+    void searchUntilAViolation(long firstSeed) {
+        SEEDS.searchForPlantedBug(firstSeed, PLANTED_SEEDS_MAX);
     }
 
-    static Stream<TableSimulationTest.Trap> traps() {
+    static Stream<Trap> traps() {
         return Stream.of(
-                new TableSimulationTest.Trap(
+                new Trap(
                         "a late copy of the first query changes the state of a function",
+                        12,
                         "runtime.TableQueries",
                         "(!opens && state.version() != query.version())",
                         "false"),
-                new TableSimulationTest.Trap(
+                new Trap(
                         "another member answers from its present state",
+                        7,
                         "runtime.TableQueries",
                         "query.version() == TableQuery.ReadRows.OPENS;",
                         "query.version() == TableQuery.ReadRows.OPENS || !captures.containsKey(query.capture());"),
-                new TableSimulationTest.Trap(
+                new Trap(
                         "a remote update with an unknown outcome runs again",
+                        1,
                         "batch.RemoteUpdate",
                         "} else if (call.mayTakeEffect()) {",
                         "} else if (false) {"),
-                new TableSimulationTest.Trap(
+                new Trap(
                         "a sent remote update times out without effect",
+                        1,
                         "batch.RemoteUpdate",
                         "call.stage = UpdateCall.Stage.SENT;",
                         ""));
@@ -72,10 +77,10 @@ class RemoteSimulationTest {
     @Tag("planted")
     @ParameterizedTest
     @MethodSource("traps")
-    void theSimulationFindsAPlantedBug(TableSimulationTest.Trap trap, @TempDir Path output) throws Exception {
+    void theSimulationFindsAPlantedBug(Trap trap, @TempDir Path output) throws Exception {
         Class<?> target = Class.forName("io.paxos.internal.tables." + trap.targetClass());
         String failure = new PlantedBug(target, trap.original(), trap.replacement())
-                .failureOf(RemoteSimulationTest.class, "searchUntilAViolation", output);
+                .failureOf(RemoteSimulationTest.class, "searchUntilAViolation", output, trap.firstSeed());
         assertTrue(failure.contains("-Dremote.firstSeed="), failure);
     }
 }

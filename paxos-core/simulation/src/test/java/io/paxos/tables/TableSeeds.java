@@ -39,6 +39,12 @@ record TableSeeds(String replayProperty, LongFunction<TableRun> runs) {
         return ends;
     }
 
+    /** Like {@link #search}, but begins no other run while the first seed may still show a violation. */
+    void searchForPlantedBug(long first, int count) {
+        search(first, 1);
+        search(first + 1, count - 1);
+    }
+
     private static void execute(TableRun run, Map<String, Integer> ends) {
         run.execute();
         synchronized (ends) {

@@ -61,33 +61,40 @@ class AutoJoinSimulationTest {
     }
 
     /** {@link PlantedBug} calls this with the changed class. */
-    void searchUntilAViolation() {
-        search(1, PLANTED_SEEDS_MAX);
+    void searchUntilAViolation(long firstSeed) {
+        search(firstSeed, PLANTED_SEEDS_MAX);
     }
 
-    /** @param symptom a part of the violation that the search must report */
-    record Guard(String targetClass, String original, String replacement, String symptom) {}
+    /**
+     * @param firstSeed begins the search. It is the seed that has found the bug, but a later one may do so too
+     * @param symptom a part of the violation that the search must report
+     */
+    record Guard(long firstSeed, String targetClass, String original, String replacement, String symptom) {}
 
     static Stream<Guard> guards() {
         String plan = "node.driver.member.AutoJoinPlan";
         return Stream.of(
-                new Guard(plan, "declarations.isHeardByAVoter(node)", "false", "still hears"),
-                new Guard(plan, "!each.declaration().hasVoted()", "true", "has voted before"),
-                new Guard(plan, "declared == null || !declared.lists(node)", "declared == null", "does not declare"),
+                new Guard(16, plan, "declarations.isHeardByAVoter(node)", "false", "still hears"),
+                new Guard(143, plan, "!each.declaration().hasVoted()", "true", "has voted before"),
                 new Guard(
+                        18, plan, "declared == null || !declared.lists(node)", "declared == null", "does not declare"),
+                new Guard(
+                        13,
                         plan,
                         "declared == null || !declared.lists(node)",
                         "declared != null && !declared.lists(node)",
                         "does not declare"),
-                new Guard(plan, ": !declared.lists(node)", ": false", "does not declare"),
-                new Guard(plan, "if (wouldBeEven && ", "if (false && ", "needlessly even"),
-                new Guard("node.driver.member.AutoJoin", "changes.withdraw(openRequest);", "", ""),
+                new Guard(57, plan, ": !declared.lists(node)", ": false", "does not declare"),
+                new Guard(5, plan, "if (wouldBeEven && ", "if (false && ", "needlessly even"),
+                new Guard(117, "node.driver.member.AutoJoin", "changes.withdraw(openRequest);", "", ""),
                 new Guard(
+                        180,
                         "node.driver.member.AutoJoin",
                         "outbox.send(node, own)",
                         "outbox.send(node, new Declaration(declared, List.of(), hasVoted))",
                         "still hears"),
                 new Guard(
+                        3,
                         "protocol.FoundingAgreement",
                         "joinsAutomatically ? new Notice.FoundingBlocked(reason) : ",
                         "",
@@ -100,7 +107,7 @@ class AutoJoinSimulationTest {
     void theSearchFindsTheRemovalOfAGuard(Guard guard, @TempDir Path output) throws Exception {
         Class<?> target = Class.forName("io.paxos.internal." + guard.targetClass());
         String failure = new PlantedBug(target, guard.original(), guard.replacement())
-                .failureOf(AutoJoinSimulationTest.class, "searchUntilAViolation", output);
+                .failureOf(AutoJoinSimulationTest.class, "searchUntilAViolation", output, guard.firstSeed());
         assertTrue(failure.contains("-Djoins.seed=") && failure.contains(guard.symptom()), failure);
     }
 }
