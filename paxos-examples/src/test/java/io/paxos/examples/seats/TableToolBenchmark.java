@@ -38,6 +38,7 @@ final class TableToolBenchmark {
     private static final Table<Integer, Purchase> LARGE = Table.of("large", Integer.class, Purchase.class);
     private static final String SECRET = "the-secret-of-this-benchmark";
     private static final int FILL_ROWS = 2_000;
+    private static final int WARM_UP_PAUSES = 6;
     private static final Duration IDLE_TIME = Duration.ofSeconds(5);
 
     private final Path home;
@@ -64,21 +65,26 @@ final class TableToolBenchmark {
             int port = admin.localAddress().getPort();
             int rows = Integer.parseInt(arguments[2]);
             new TableToolBenchmark(home, tables.withTimeout(Duration.ofMinutes(1)), port, rows)
-                    .run(Integer.parseInt(arguments[1]));
+                    .run(nodes, Integer.parseInt(arguments[1]));
         } finally {
             nodes.forEach(PaxosNode::close);
         }
     }
 
-    private void run(int rounds) throws IOException {
+    private void run(List<PaxosNode> nodes, int rounds) throws IOException {
         fill(SMALL, largeRows / 10);
         fill(LARGE, largeRows);
-        var _ = p99MillisDuring(pause()); // Warms up.
+        nodes.stream().map(PaxosNode::snapshot).toList().forEach(CompletableFuture::join); // None is due afterwards.
+        for (int i = 0; i < WARM_UP_PAUSES; i++) {
+            var _ = p99MillisDuring(pause());
+        }
         var results = new RoundTable();
+        // These rounds come first, because the snapshots after an import would raise their divisors.
         for (int round = 0; round < rounds; round++) {
             double without = p99MillisDuring(pause());
-            double during = p99MillisDuring(startExport(LARGE));
-            results.add("p99 of updates, ms", ratioOf(during, without));
+            results.add("p99 of updates, ms", ratioOf(p99MillisDuring(startExport(LARGE)), without));
+        }
+        for (int round = 0; round < rounds; round++) {
             results.add("export, s", ratioOf(secondsOf(startExport(LARGE)), secondsOf(startExport(SMALL))));
             results.add("import, s", ratioOf(secondsOf(startImport(LARGE)), secondsOf(startImport(SMALL))));
         }
