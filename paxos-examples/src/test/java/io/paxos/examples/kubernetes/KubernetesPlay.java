@@ -101,6 +101,7 @@ final class KubernetesPlay {
         play.skipFailedCommand(hasStore ? 1 : 4);
         play.restartAllWithAFix();
         play.checkPods();
+        recovery.copyADirectoryToUndoABug();
     }
 
     private Map<String, Path> buildImages(Path home, Path jar) throws IOException {

@@ -80,6 +80,11 @@ record RecoveryPlay(KubernetesPlay play, Kubelet kubelet, CounterLoad load) {
         play.awaitService("the restore from a survivor", 3);
     }
 
+    void copyADirectoryToUndoABug() {
+        String report = play.run(play.commandsOf("Undo a bug", 0));
+        assertTrue(report.contains("The sources reach from slot"), report);
+    }
+
     /** The manifest has served a cluster, so it must not create a second one. */
     private void loseAllVolumes() {
         List<RunningPod> before = kubelet.pods();
