@@ -196,7 +196,11 @@ public final class PastSources {
         if (slot < 0) {
             throw refuse("no source has recorded a slot before " + time + "; add an earlier backup, or name a slot");
         }
-        return Math.min(slot, lastSlot()); // A crash can lose the end of the log, and keep its mark.
+        if (slot > lastSlot()) { // A crash or an incomplete copy can lose the end of the log, and keep its mark.
+            throw refuse("the sources end at slot " + lastSlot() + ", but slot " + slot + " was chosen before " + time
+                    + "; add the directory of another node, repeat an incomplete copy, or name a slot");
+        }
+        return slot;
     }
 
     // ---- messages -------------------------------------------------------------------------------------------

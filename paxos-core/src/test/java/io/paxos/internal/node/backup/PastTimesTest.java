@@ -3,6 +3,7 @@ package io.paxos.internal.node.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.journal.SlotTimes.Mark;
 import io.paxos.internal.journal.SlotTimesFile;
@@ -66,6 +67,18 @@ final class PastTimesTest {
         assertEquals(5, slotBefore(1_501, source));
         assertEquals(5, slotBefore(899_999, source));
         assertEquals(Optional.of(Instant.ofEpochMilli(1_500)), new PastSources(List.of(source)).timeOf(3));
+    }
+
+    /** An earlier state would let a repair of rows undo only a part of the bug. */
+    @Test
+    void aTimeWhoseSlotIsMissingInTheLogIsRefused() throws IOException {
+        PastSource cutOff = sourceWith(new Mark(2, 1_000), new Mark(500, 2_000), new Mark(600, 3_000));
+
+        String refusal =
+                assertThrows(IOException.class, () -> slotBefore(2_500, cutOff)).getMessage();
+
+        assertTrue(refusal.contains("but slot 500 was chosen before"), refusal);
+        assertEquals(2, slotBefore(1_500, cutOff));
     }
 
     @Test
