@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Ends the captures of one client. While such a query is on its way to a member, further ends gather for the next one.
@@ -18,41 +20,48 @@ final class CaptureEnds {
     /** The member ends a capture by itself if the query does not reach it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    /** This many ends leave at once. Otherwise a busy client could open captures faster than it ends them. */
+    static final int GATHERED_MAX = 64;
+
     /** Has an entry for each member with a query in flight. Guarded by this object's monitor. */
-    private final Map<Integer, List<Long>> gatheredByMember = new HashMap<>();
+    private final Map<Integer, Gathered> gatheredByMember = new HashMap<>();
+
+    /** @param queries those of the last capture. Earlier ones may have moved to another member after a failure */
+    private record Gathered(MemberQueries queries, List<Long> captures) {}
 
     /** Ends a capture that these queries have opened. */
     void add(MemberQueries queries, long capture) {
         int member = queries.member();
+        Gathered earlier;
         synchronized (this) {
-            List<Long> gathered = gatheredByMember.putIfAbsent(member, new ArrayList<>());
-            if (gathered != null) {
-                gathered.add(capture);
-                return;
+            earlier = gatheredByMember.put(member, new Gathered(queries, new ArrayList<>()));
+            if (earlier != null) {
+                earlier.captures.add(capture);
+                if (earlier.captures.size() < GATHERED_MAX) {
+                    gatheredByMember.put(member, new Gathered(queries, earlier.captures));
+                    return;
+                }
             }
         }
-        send(queries, member, List.of(capture));
-    }
-
-    private void send(MemberQueries queries, int member, List<Long> captures) {
-        var _ = queries.query(ReadLevel.LOCAL, new TableQuery.EndReads(captures).encode(), TIMEOUT)
-                .whenComplete((_, _) -> {
-                    List<Long> next = takeGathered(member);
-                    if (!next.isEmpty()) {
-                        send(queries, member, next);
-                    }
-                });
-    }
-
-    private synchronized List<Long> takeGathered(int member) {
-        List<Long> gathered = gatheredByMember.getOrDefault(member, List.of());
-        if (gathered.isEmpty()) {
-            gatheredByMember.remove(member);
-            return gathered;
+        if (earlier == null) {
+            sendAndContinue(member, new Gathered(queries, List.of(capture)));
+        } else {
+            var _ = send(new Gathered(queries, earlier.captures));
         }
-        List<Long> first = gathered.subList(0, Math.min(gathered.size(), TableQuery.ITEMS_MAX));
-        List<Long> taken = List.copyOf(first);
-        first.clear();
+    }
+
+    private void sendAndContinue(int member, Gathered ends) {
+        var _ = send(ends).whenComplete((_, _) -> take(member).ifPresent(next -> sendAndContinue(member, next)));
+    }
+
+    private static CompletableFuture<?> send(Gathered ends) {
+        return ends.queries.query(ReadLevel.LOCAL, new TableQuery.EndReads(ends.captures).encode(), TIMEOUT);
+    }
+
+    private synchronized Optional<Gathered> take(int member) {
+        Optional<Gathered> taken =
+                Optional.ofNullable(gatheredByMember.remove(member)).filter(ends -> !ends.captures.isEmpty());
+        taken.ifPresent(ends -> gatheredByMember.put(member, new Gathered(ends.queries, new ArrayList<>())));
         return taken;
     }
 }

@@ -17,6 +17,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class CaptureEndsTest {
+    private static final ReadResult<byte[]> EMPTY_ANSWER = new ReadResult<>(new byte[0], 1, Optional.empty());
+
     private final CaptureEnds ends = new CaptureEnds();
     private final HeldMember first = new HeldMember(1);
 
@@ -43,7 +45,7 @@ class CaptureEndsTest {
         }
 
         void answer() {
-            answer.complete(new ReadResult<>(new byte[0], 1, Optional.empty()));
+            answer.complete(EMPTY_ANSWER);
         }
     }
 
@@ -57,16 +59,28 @@ class CaptureEndsTest {
     }
 
     @Test
-    void aThousandCapturesNeedThreeQueries() {
-        List<Long> captures = LongStream.range(0, 1_000).boxed().toList();
-        captures.forEach(capture -> ends.add(first, capture));
-        for (int i = 0; i < 3; i++) {
-            first.answer();
-        }
+    void endsShareAQueryButNeverPileUp() {
+        List<Long> captures = LongStream.range(0, 140).boxed().toList();
+        ends.add(first, 0);
+        var firstAnswer = first.answer;
+        captures.subList(1, 140).forEach(capture -> ends.add(first, capture));
+        assertEquals(List.of(List.of(0L), captures.subList(1, 65), captures.subList(65, 129)), first.received);
 
-        assertEquals(
-                List.of(captures.subList(0, 1), captures.subList(1, 513), captures.subList(513, 1_000)),
-                first.received);
+        firstAnswer.complete(EMPTY_ANSWER);
+
+        assertEquals(captures.subList(129, 140), first.received.getLast());
+    }
+
+    @Test
+    void gatheredEndsTakeTheWayOfTheLastCapture() {
+        var reconnected = new HeldMember(1);
+        ends.add(first, 1);
+        ends.add(first, 2);
+        ends.add(reconnected, 3);
+
+        first.answer();
+
+        assertEquals(List.of(List.of(2L, 3L)), reconnected.received);
     }
 
     @Test

@@ -127,6 +127,18 @@ class TableQueriesTest {
     }
 
     @Test
+    void oneQueryEndsSeveralCaptures() {
+        List<RemoteRows> states = List.of(member.open(), member.open(), member.open());
+        states.forEach(state -> assertNull(state.get(key(1))));
+
+        var _ = member.answer(new TableQuery.EndReads(List.of(1L, 3L)));
+
+        assertThrows(OverloadedException.class, () -> states.get(0).get(key(2)));
+        assertNull(states.get(1).get(key(2)));
+        assertThrows(OverloadedException.class, () -> states.get(2).get(key(2)));
+    }
+
+    @Test
     void anIdleCaptureEndsAndAllFurtherReadsFail() {
         RemoteRows idle = member.open();
         RemoteRows busy = member.open();
