@@ -115,6 +115,32 @@ final class TypeOutlineTest {
         }
     }
 
+    enum Size {
+        SMALL
+    }
+
+    enum Speed {
+        FAST
+    }
+
+    record Named(@JsonAlias("amount") int cents) {}
+
+    record Plain(int cents) {}
+
+    sealed interface Bid {}
+
+    record FirstBid(Net price, int count, Size option, Named fee) implements Bid {}
+
+    record SecondBid(Plain price, Integer count, Speed option, Plain fee) implements Bid {}
+
+    @Test
+    void aFieldOfTwoKindsHasNoOutlineIfTheirValuesDifferAndAllowsWhatHasNoKind() {
+        assertEquals(
+                "object[@type, @type=FirstBid, @type=SecondBid]"
+                        + "(price: object[@type, @type=Net, @type=](cents: int), count: any, option: any, fee: any)",
+                print(new TableJson<>(Bid.class).outline()));
+    }
+
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = Void.class)
     @JsonSubTypes(@JsonSubTypes.Type(value = Percent.class, name = "percent"))
     interface Discount {}
