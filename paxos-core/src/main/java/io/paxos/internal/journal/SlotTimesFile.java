@@ -49,6 +49,17 @@ public final class SlotTimesFile {
         return SlotTimes.decode(SmallFiles.read(directory, NAME, bytesMax), founding);
     }
 
+    /** Returns false if the file is missing, or ends within a mark. An incomplete copy has such a file. */
+    public static boolean isWholeIn(Storage directory) throws IOException {
+        if (directory.status(NAME) == null) {
+            return false;
+        }
+        try (StorageFile file = directory.open(NAME)) {
+            long markBytes = file.size() - SlotTimes.HEADER_BYTES;
+            return markBytes > 0 && markBytes % SlotTimes.MARK_BYTES == 0;
+        }
+    }
+
     /**
      * Adds the mark if its slot is new.
      *

@@ -37,6 +37,7 @@ public final class PastDirectory implements PastSource {
     private final List<Span> spans;
     private final List<Long> stateSlots;
     private final List<Mark> times;
+    private final long completeUntilMillis;
 
     /**
      * Verifies the log, and lists the snapshots.
@@ -60,9 +61,16 @@ public final class PastDirectory implements PastSource {
         this.stateSlots = findStates(isRunning);
         this.times = new ArrayList<>(SlotTimesFile.read(storage, founding.id()));
         long endMillis = isRunning ? epochMillis.getAsLong() : RestoreTiming.lastWriteMicrosOf(storage) / 1_000;
-        times.add(new Mark(
-                lastSlot(),
-                Math.max(endMillis, times.isEmpty() ? 0 : times.getLast().epochMillis())));
+        times.removeIf(mark -> isRunning && mark.slot() > lastSlot()); // They are newer than the reading of the log.
+        long notedMillis = times.isEmpty() ? 0 : times.getLast().epochMillis();
+        times.add(new Mark(lastSlot(), Math.max(endMillis, notedMillis)));
+        boolean isWhole = isRunning ? notedMillis > 0 : SlotTimesFile.isWholeIn(storage);
+        this.completeUntilMillis = isWhole ? times.getLast().epochMillis() : notedMillis;
+    }
+
+    @Override
+    public long completeUntilMillis() {
+        return completeUntilMillis;
     }
 
     private static InspectedJournal.Owner ownerOf(Storage storage) throws IOException {

@@ -51,8 +51,13 @@ public sealed interface PastSource permits PastBackup, PastDirectory {
     /** Returns the highest slot that the cluster is known to have used. */
     long highestSlot();
 
-    /** Returns the marks in the order of the log. The last one states until when the source is complete. */
+    /** Returns the marks in the order of the log. The last one names its last slot. */
     List<Mark> times();
+
+    /** Returns the time until which the source lacks no mark, in milliseconds since 1970. */
+    default long completeUntilMillis() {
+        return times().isEmpty() ? 0 : times().getLast().epochMillis();
+    }
 
     /** Returns whether this is the directory of a node whose state is in a store. */
     boolean hasStore();

@@ -152,7 +152,7 @@ public final class PastSources {
 
     /** Returns the earliest time at which a source had the slot. */
     public Optional<Instant> timeOf(long slot) {
-        if (slot > lastSlot()) { // The marks of a running node can be newer than the reading of its log.
+        if (slot > lastSlot()) {
             return Optional.empty();
         }
         return sources.stream()
@@ -173,6 +173,10 @@ public final class PastSources {
         return marks;
     }
 
+    private Stream<Mark> marks() {
+        return sources.stream().flatMap(source -> source.times().stream());
+    }
+
     private static Instant timeOf(Mark mark) {
         return Instant.ofEpochMilli(mark.epochMillis());
     }
@@ -182,9 +186,7 @@ public final class PastSources {
      * twice, and the first pass counts.
      */
     long lastSlotBefore(Instant time) throws IOException {
-        if (sources.stream()
-                .flatMap(source -> source.times().stream())
-                .allMatch(mark -> timeOf(mark).isBefore(time))) {
+        if (marks().allMatch(mark -> timeOf(mark).isBefore(time))) {
             throw refuse("the sources end before " + time + "; add a newer one, or omit the time for the latest state");
         }
         long slot = sources.stream()
@@ -195,6 +197,12 @@ public final class PastSources {
                 .orElse(-1);
         if (slot < 0) {
             throw refuse("no source has recorded a slot before " + time + "; add an earlier backup, or name a slot");
+        }
+        if (sources.stream()
+                .allMatch(source ->
+                        Instant.ofEpochMilli(source.completeUntilMillis()).isBefore(time))) {
+            throw refuse("the sources lack the times of their slots up to " + time
+                    + "; repeat an incomplete copy, or name a slot");
         }
         if (slot > lastSlot()) { // A crash or an incomplete copy can lose the end of the log, and keep its mark.
             throw refuse("the sources end at slot " + lastSlot() + ", but slot " + slot + " was chosen before " + time
@@ -229,16 +237,20 @@ public final class PastSources {
         return new IOException(cause + ". " + describeReach());
     }
 
-    /** Returns a sentence. */
+    /** Returns a sentence, and a second one if the sources have lost the end of their log. */
     public String describeReach() {
         if (reach.isEmpty()) {
             return "The sources reach no state.";
         }
+        long notedSlot = marks().mapToLong(Mark::slot).max().orElse(0);
+        String end = notedSlot > lastSlot()
+                ? ". They lack the chosen slots up to " + notedSlot + ", as after a crash or an incomplete copy."
+                : ".";
         return reach.stream()
                 .map(span -> span.first() == span.last()
                         ? describe(span.first())
                         : "from " + describe(span.first()) + " to " + describe(span.last()))
-                .collect(Collectors.joining(", and ", "The sources reach ", "."));
+                .collect(Collectors.joining(", and ", "The sources reach ", end));
     }
 
     public String describe(long slot) {

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,6 +80,24 @@ final class PastTimesTest {
 
         assertTrue(refusal.contains("but slot 500 was chosen before"), refusal);
         assertEquals(2, slotBefore(1_500, cutOff));
+        String reach = new PastSources(List.of(cutOff)).describeReach();
+        assertTrue(reach.contains("They lack the chosen slots up to 600"), reach);
+    }
+
+    @Test
+    void aTimeAfterTheEndOfCutOrMissingMarksIsRefused() throws IOException {
+        var _ = sourceWith(new Mark(2, 1_000), new Mark(4, 2_000), new Mark(8, 3_000));
+        Path file = directory.resolve("log-times");
+        byte[] whole = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(whole, whole.length - 1));
+        var cutOff = new PastDirectory(new FileStorage(directory), false, () -> 0);
+        PastSource withoutMarks = sourceWith();
+
+        String refusal = assertThrows(IOException.class, () -> slotBefore(3_500, cutOff, withoutMarks))
+                .getMessage();
+
+        assertTrue(refusal.contains("lack the times of their slots"), refusal);
+        assertEquals(2, slotBefore(1_500, cutOff, withoutMarks));
     }
 
     @Test
