@@ -15,6 +15,11 @@ public interface MemberLink {
     interface MemberQueries {
         CompletableFuture<ReadResult<byte[]>> query(ReadLevel level, byte[] query, Duration timeout);
 
+        /** Sends a local query that frees the member's memory, also while the link refuses other reads as too many. */
+        default CompletableFuture<?> release(byte[] query, Duration timeout) {
+            return query(ReadLevel.LOCAL, query, timeout);
+        }
+
         /** Returns a number that tells this member from the link's other ones. It may change until the first answer. */
         default int member() {
             return 0;

@@ -49,8 +49,10 @@ final class ServedTables implements AutoCloseable {
     }
 
     PaxosClient connect(String user) {
-        PaxosClientBuilder builder =
-                PaxosClient.builder().login(user, "password").timeout(TIMEOUT);
+        return connect(PaxosClient.builder().login(user, "password").timeout(TIMEOUT));
+    }
+
+    PaxosClient connect(PaxosClientBuilder builder) {
         endpoints
                 .values()
                 .forEach(

@@ -3,17 +3,22 @@ package io.paxos.examples.seats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.PaxosNode;
 import io.paxos.ReadLevel;
+import io.paxos.internal.facade.ClusterLink;
+import io.paxos.internal.facade.MemberLink;
+import io.paxos.internal.tables.remote.TableQuery;
 import io.paxos.tables.Rows;
 import io.paxos.tables.Table;
 import io.paxos.tables.TableException;
 import io.paxos.tables.TableMachine;
 import io.paxos.tables.Tables;
 import io.paxos.tables.WorkQueue;
+import io.paxos.transport.netty.client.PaxosClient;
 import io.paxos.typed.Codec;
 import java.io.IOException;
 import java.time.Duration;
@@ -107,6 +112,23 @@ class SlowRemoteCallsTest {
         }
 
         assertEquals(2, remote.withTimeout(Duration.ofSeconds(30)).update(SlowRemoteCallsTest::add));
+    }
+
+    @Test
+    void aClientAtItsLimitOfReadsStillEndsItsCaptures() throws Exception {
+        var link = (ClusterLink)
+                served.connect(PaxosClient.builder().login("writer", "password").inFlightReadsMax(1));
+        MemberLink.MemberQueries queries = link.toOneMember();
+        Duration timeout = Duration.ofSeconds(30);
+        byte[] end = new TableQuery.EndReads(List.of(1L)).encode();
+        var waiting = link.toOneMember().query(ReadLevel.atLeast(1_000_000), end, timeout);
+        assertTrue(queries.query(ReadLevel.LOCAL, end, timeout).isCompletedExceptionally());
+        int unknownMember = queries.member();
+
+        queries.release(end, timeout).get();
+
+        assertFalse(waiting.isDone());
+        assertNotEquals(unknownMember, queries.member());
     }
 
     @Test

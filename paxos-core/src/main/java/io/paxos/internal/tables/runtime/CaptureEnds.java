@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.internal.tables.runtime;
 
-import io.paxos.ReadLevel;
 import io.paxos.internal.facade.MemberLink.MemberQueries;
 import io.paxos.internal.tables.remote.TableQuery;
 import java.time.Duration;
@@ -55,7 +54,7 @@ final class CaptureEnds {
     }
 
     private static CompletableFuture<?> send(Gathered ends) {
-        return ends.queries.query(ReadLevel.LOCAL, new TableQuery.EndReads(ends.captures).encode(), TIMEOUT);
+        return ends.queries.release(new TableQuery.EndReads(ends.captures).encode(), TIMEOUT);
     }
 
     private synchronized Optional<Gathered> take(int member) {

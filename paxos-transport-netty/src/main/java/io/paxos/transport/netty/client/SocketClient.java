@@ -327,6 +327,15 @@ final class SocketClient implements PaxosClient, ClusterLink {
             }
 
             @Override
+            public CompletableFuture<?> release(byte[] query, Duration timeout) {
+                CallTarget log = targetOf(query, true);
+                InFlightLimiter limiter = loop.limiter(log);
+                limiter.forceRead();
+                long deadlineMillis = settings.nowMillis() + Timeouts.millisOf(timeout);
+                return enqueueRead(log, limiter, ReadLevel.LOCAL, query, deadlineMillis, series);
+            }
+
+            @Override
             public int member() {
                 return series.node();
             }
