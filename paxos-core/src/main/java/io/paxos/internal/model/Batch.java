@@ -190,19 +190,19 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
      */
     public static long agreedTimeMillisOf(Value value) {
         requireHeader(value);
-        return value.buffer().getLong(TIME_OFFSET);
+        return ByteBuffer.wrap(value.bytes()).getLong(TIME_OFFSET);
     }
 
     /** Returns the time of day of an encoded batch without decoding it, or 0 if it has none. */
     static long timestampMicrosOf(Value value) {
         byte[] bytes = value.bytes();
         boolean isTimed = bytes.length >= HEADER_BYTES + Long.BYTES && bytes[0] == 0 && bytes[1] == TIMED_FORMAT_LEVEL;
-        return isTimed ? value.buffer().getLong(bytes.length - Long.BYTES) : 0;
+        return isTimed ? ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES) : 0;
     }
 
     /** Returns the number of commands that an encoded batch announces, or 0 if it has no header. */
     public static int commandCountOf(Value value) {
-        return value.length() < HEADER_BYTES ? 0 : value.buffer().getInt(HEADER_BYTES - Integer.BYTES);
+        return value.length() < HEADER_BYTES ? 0 : ByteBuffer.wrap(value.bytes()).getInt(HEADER_BYTES - Integer.BYTES);
     }
 
     /**

@@ -22,6 +22,13 @@ public final class InvariantViolation extends IllegalStateException {
         }
     }
 
+    /** Boxes no number, because these checks follow every step. */
+    public static void require(boolean holds, String invariant, long detail) {
+        if (!holds) {
+            throw new InvariantViolation(invariant + ": " + detail);
+        }
+    }
+
     /** Formats the two details only on failure, because this check runs for every vote. */
     public static void require(boolean holds, String invariant, @Nullable Object first, Object second) {
         if (!holds) {
