@@ -14,19 +14,23 @@ import org.junit.jupiter.api.Test;
 
 @Tag("simulation")
 class ModelInRunsTest {
+    /** Few runs install a snapshot. */
+    private static final int SEEDS_MAX = 60;
 
     @Test
     void runsFollowTheModelAndTakeEachOfItsActions() {
         Set<String> taken = new TreeSet<>();
         long seed = 0;
-        for (String kind : List.of("plain", "stores", "time")) {
-            for (SimulationOptions options : List.of(SimulationOptions.DEFAULT, TestRuns.CHANGING_MEMBERS)) {
-                FollowsModel model = new FollowsModel();
-                TestRuns.ofKind(kind, options)
-                        .alsoJudging(() -> List.of(model))
-                        .run(++seed)
-                        .assertGood();
-                taken.addAll(model.takenActions());
+        while (seed < SEEDS_MAX && !taken.equals(Specification.PROTOCOL.actions.keySet())) {
+            for (String kind : List.of("plain", "stores", "time")) {
+                for (SimulationOptions options : List.of(SimulationOptions.DEFAULT, TestRuns.CHANGING_MEMBERS)) {
+                    FollowsModel model = new FollowsModel();
+                    TestRuns.ofKind(kind, options)
+                            .alsoJudging(() -> List.of(model))
+                            .run(++seed)
+                            .assertGood();
+                    taken.addAll(model.takenActions());
+                }
             }
         }
         assertEquals(Specification.PROTOCOL.actions.keySet(), taken);
