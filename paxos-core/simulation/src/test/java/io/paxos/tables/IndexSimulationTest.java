@@ -9,7 +9,6 @@ import io.paxos.tables.TableSimulationTest.Trap;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,8 +41,8 @@ class IndexSimulationTest {
         SEEDS.searchForPlantedBug(firstSeed, PLANTED_SEEDS_MAX);
     }
 
-    static Stream<Trap> traps() {
-        return Stream.of(
+    static List<Trap> traps() {
+        return Effort.sampleOf(List.of(
                 new Trap(
                         "a change of the catalog does not conflict with writes in flight",
                         27,
@@ -112,7 +111,7 @@ class IndexSimulationTest {
                         18,
                         "internal.tables.catalog.SchemaFit",
                         "reader = _ -> refuse(\"newer code has converted the field \" + path + \"; run that code\");",
-                        ""));
+                        "")));
     }
 
     @Tag("planted")

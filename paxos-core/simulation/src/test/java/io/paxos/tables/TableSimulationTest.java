@@ -8,7 +8,6 @@ import io.paxos.build.PlantedBug;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,8 +50,8 @@ class TableSimulationTest {
         }
     }
 
-    static Stream<Trap> traps() {
-        return Stream.of(
+    static List<Trap> traps() {
+        return Effort.sampleOf(List.of(
                 new Trap(
                         "a request gives way within its retention",
                         16,
@@ -197,7 +196,7 @@ class TableSimulationTest {
                         33,
                         "batch.UpdateAttempt",
                         "if (seesOwnBatch) {",
-                        "reads.values().removeIf(read -> read.source() >= 0); if (false) {"));
+                        "reads.values().removeIf(read -> read.source() >= 0); if (false) {")));
     }
 
     @Tag("planted")

@@ -202,7 +202,9 @@ public record Batch(int group, long agreedTimeMillis, int featureLevel, List<Com
 
     /** Returns the number of commands that an encoded batch announces, or 0 if it has no header. */
     public static int commandCountOf(Value value) {
-        return value.length() < HEADER_BYTES ? 0 : ByteBuffer.wrap(value.bytes()).getInt(HEADER_BYTES - Integer.BYTES);
+        return value.length() < HEADER_BYTES
+                ? 0
+                : ByteBuffer.wrap(value.bytes()).getInt(HEADER_BYTES - Integer.BYTES);
     }
 
     /**

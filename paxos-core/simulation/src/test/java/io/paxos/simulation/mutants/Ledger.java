@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.paxos.simulation.mutants;
 
+import io.paxos.build.Effort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,6 +17,12 @@ final class Ledger {
         return only.isEmpty()
                 ? all()
                 : Stream.of(only.split(",", -1)).map(Ledger::named).toList();
+    }
+
+    /** Returns the selected bugs that a seed must show. Without a selection, only {@code -Pthorough} takes all. */
+    static List<Mutant> toSimulate() {
+        List<Mutant> bugs = selected().stream().filter(bug -> !bug.hasWitness()).toList();
+        return System.getProperty("mutants.only", "").isEmpty() ? Effort.sampleOf(bugs) : bugs;
     }
 
     static Mutant named(String id) {

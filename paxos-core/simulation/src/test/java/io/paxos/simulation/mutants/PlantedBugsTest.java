@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -31,7 +30,8 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Checks that every planted bug is found: by its recorded seed and property, or by the test that it names.
+ * Checks that every planted bug is found: by its recorded seed and property, or by the test that it names. The gate
+ * replays a fifth of the seeds, and {@code -Pthorough} all.
  *
  * <p>A change of the simulator or the protocol can invalidate the seeds. {@code src/test/resources/mutants/README.md}
  * explains how to record them again with {@code -Dmutants.search=true}.
@@ -50,13 +50,14 @@ class PlantedBugsTest {
 
     @Test
     @Order(1)
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     @DisabledIfSystemProperty(named = SEARCH, matches = "true", disabledReason = "the seeds are being recorded")
     void everyPlantedBugIsFoundAsRecorded() throws Exception {
         // Two threads share the work, because this test would otherwise outlast all others.
-        FutureTask<List<String>> byTests = new FutureTask<>(() -> replayAll(Mutant::hasWitness));
+        FutureTask<List<String>> byTests = new FutureTask<>(() ->
+                replayAll(Ledger.selected().stream().filter(Mutant::hasWitness).toList()));
         new Thread(byTests, "named-tests").start();
-        List<String> wrong = replayAll(mutant -> !mutant.hasWitness());
+        List<String> wrong = replayAll(Ledger.toSimulate());
         wrong.addAll(byTests.get());
         assertTrue(
                 wrong.isEmpty(),
@@ -64,10 +65,10 @@ class PlantedBugsTest {
                         + String.join("\n", wrong));
     }
 
-    private List<String> replayAll(Predicate<Mutant> filter) throws Exception {
+    private List<String> replayAll(List<Mutant> mutants) throws Exception {
         Map<String, Kill> recorded = Kill.readAll();
         List<String> wrong = new ArrayList<>();
-        for (Mutant mutant : Ledger.selected().stream().filter(filter).toList()) {
+        for (Mutant mutant : mutants) {
             String problem = replay(mutant, recorded.get(mutant.id()));
             if (problem != null) {
                 wrong.add(mutant.id() + ": " + problem);

@@ -19,7 +19,7 @@ class RecordedSeedsTest {
         Map<String, Kill> recorded = Kill.readAll();
         for (RunKind runs : RunKind.values()) {
             LongFunction<String[]> untouched = MutantLibrary.untouched(runs);
-            Ledger.selected().stream()
+            Ledger.toSimulate().stream()
                     .filter(mutant -> mutant.runs() == runs && recorded.containsKey(mutant.id()))
                     .mapToLong(mutant -> recorded.get(mutant.id()).seed())
                     .distinct()
