@@ -20,7 +20,7 @@ public interface MemberLink {
             return query(ReadLevel.LOCAL, query, timeout);
         }
 
-        /** Returns a number that tells this member from the link's other ones. It may change until the first answer. */
+        /** Returns a number that identifies the member within this link. It may change until the first answer. */
         default int member() {
             return 0;
         }

@@ -22,7 +22,7 @@ public final class InvariantViolation extends IllegalStateException {
         }
     }
 
-    /** Boxes no number, because these checks follow every step. */
+    /** Avoids boxing the number, because these checks run after every step. */
     public static void require(boolean holds, String invariant, long detail) {
         if (!holds) {
             throw new InvariantViolation(invariant + ": " + detail);

@@ -172,7 +172,7 @@ public final class Simulator<S, I, O> {
 
     /**
      * Returns a copy for a seed that a test has recorded. Its logs keep no epochs, and take no silent member out unless
-     * builds are faulty. Both change the course of a run, and some of those seeds are one in 20,000.
+     * builds are faulty. Both would change the run, and finding such a seed again can take 20,000 runs.
      */
     public Simulator<S, I, O> asRecorded() {
         return withOverrides(overrides.asRecorded());

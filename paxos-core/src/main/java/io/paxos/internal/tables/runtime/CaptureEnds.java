@@ -12,15 +12,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Ends the captures of one client. While such a query is on its way to a member, further ends gather for the next one.
- * A query for each would be a quarter of all requests of short updates. Thread-safe, and never blocks.
+ * Tells members which captures a client no longer needs. While one such query is in flight to a member, further
+ * captures are gathered for the next. Otherwise these queries would be a quarter of all requests of short updates.
+ * Thread-safe, and never blocks.
  */
 final class CaptureEnds {
     /** The member ends a capture by itself if the query does not reach it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** This many ends leave at once. Otherwise a busy client could open captures faster than it ends them. */
-    static final int GATHERED_MAX = 64;
+    /** A list of this size is sent without waiting, or a busy client could open captures faster than it ends them. */
+    private static final int GATHERED_MAX = 64;
 
     /** Has an entry for each member with a query in flight. Guarded by this object's monitor. */
     private final Map<Integer, Gathered> gatheredByMember = new HashMap<>();
