@@ -146,7 +146,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A state machine on {{ $labels.node }} of {{ $labels.cluster }} waits at a failed command"
-          description: Keep all directories. Run paxos-kv status, and follow failed-commands.md.
+          description: Keep all directories. Run paxos-kv status, and follow manual-skip.md.
 
       - alert: PaxosCommandSkipped
         expr: increase(paxos_skips_total[1h]) > 0

@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * A command at which the state machine has thrown, has hung, or has ended the process. Decode {@link #commands} with
  * your codec to see it, and pass its position and checksum to {@link PaxosNode#skipCommand}. See
- * {@code docs/one-log/failed-commands.md}. Immutable.
+ * {@code docs/one-log/manual-skip.md}. Immutable.
  */
 public final class FailedCommand {
 

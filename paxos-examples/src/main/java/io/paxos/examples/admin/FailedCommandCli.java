@@ -43,7 +43,7 @@ import picocli.CommandLine.ScopeType;
 @Command(
         name = "command",
         description =
-                "Shows or skips a command at which the state machine has thrown. See docs/one-log/failed-commands.md.",
+                "Shows or skips a command at which the state machine has thrown. See docs/one-log/manual-skip.md.",
         footer = {
             "",
             "Example:",

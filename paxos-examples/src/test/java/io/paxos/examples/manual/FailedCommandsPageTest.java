@@ -39,10 +39,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the samples of {@code docs/one-log/failed-commands.md}, and the same commands with bad input. */
+/** Runs the samples of {@code docs/one-log/manual-skip.md}, and the same commands with bad input. */
 @Tag("slow")
 class FailedCommandsPageTest {
-    private static final MarkdownPage PAGE = MarkdownPage.read("docs/one-log/failed-commands.md");
+    private static final MarkdownPage PAGE = MarkdownPage.read("docs/one-log/manual-skip.md");
     private static final byte[] BAD = Codec.STRING.encode("divide 0");
 
     @TempDir

@@ -180,7 +180,7 @@ final class FailureMemory implements CallGuard {
                         + " --on-failed-command wait";
         return "If the other members stop there too, keep all directories. Start a corrected build, or " + restart
                 + ", and then run " + FailureAdvice.beginSkip(failure)
-                + "`. See docs/one-log/failed-commands.md";
+                + "`. See docs/one-log/manual-skip.md";
     }
 
     /** Precedes the continuation at a call that has changed nothing. Unless it is skipped, the replica makes it. */

@@ -13,7 +13,7 @@ public final class FailureAdvice {
     private static final String SKIP = "`command skip ";
     private static final Pattern WHOLE_SKIP = Pattern.compile(SKIP + "[^`]*(?=`)");
 
-    private static final String PAGE = ". See docs/one-log/failed-commands.md";
+    private static final String PAGE = ". See docs/one-log/manual-skip.md";
 
     private FailureAdvice() {}
 

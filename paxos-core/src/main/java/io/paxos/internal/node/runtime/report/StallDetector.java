@@ -153,7 +153,7 @@ public final class StallDetector {
         if (stalled && !stallLogged) {
             LOG.warn(
                     "{}: the state machine has not returned for {} s, {}. Take a thread dump to see where it waits."
-                            + " If a command hangs on all members, see docs/one-log/failed-commands.md",
+                            + " If a command hangs on all members, see docs/one-log/manual-skip.md",
                     node,
                     millis / 1_000,
                     activity());
