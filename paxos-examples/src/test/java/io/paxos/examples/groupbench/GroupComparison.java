@@ -113,7 +113,7 @@ public final class GroupComparison {
     }
 
     private static Testbed startOther(GroupComparisonOptions options, Path home) throws IOException {
-        String jar = options.otherJar == null ? "" : options.otherJar.toRealPath() + ":";
+        String jar = options.otherJar == null ? "" : withItsDrivers(options.otherJar.toRealPath());
         List<String> command = commandOf(options, jar + System.getProperty("java.class.path"), ownMainClass(options));
         command.addAll(1, options.otherJvm);
         command.add(1, "-D" + PaxosReplicas.UNSHARED_PROPERTY + "=" + options.isOtherUnshared);
@@ -121,6 +121,11 @@ public final class GroupComparison {
                 home.resolve("other"),
                 command,
                 groups -> new ClusterShape(groups, options.firstPortOf(1), options.heartbeatMillis));
+    }
+
+    /** The drivers use internal classes, so those of this build may not fit another one. */
+    private static String withItsDrivers(Path jar) {
+        return jar + ":" + jar.resolveSibling("test-classes") + ":";
     }
 
     private static List<String> commandOf(GroupComparisonOptions options, String classPath, String mainClass) {
