@@ -3,6 +3,7 @@ package io.paxos;
 
 import static io.paxos.Accounts.add;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.model.Entry;
@@ -139,14 +140,42 @@ class DormantScansTest {
     @Test
     @Order(4)
     void aWriteToEachGroupIsNoScanEvenForAFollowerThatStartsLate() throws InterruptedException {
-        restartAll(Duration.ofMillis(500));
-        awaitRunningAtMost(0);
-        restartAll(Duration.ofMinutes(10));
+        makeAllDormant();
 
         IntStream.rangeClosed(1, GROUPS)
                 .mapToObj(group -> hosts.host(1).log(group).submit(add(accountIn(group), 1), TIMEOUT))
                 .toList()
                 .forEach(CompletableFuture::join);
+
+        assertAllKeepRunning();
+    }
+
+    /** The payer's group refuses each transfer. So the other groups get no part, as while the transfers wait. */
+    @Test
+    @Order(5)
+    void groupsThatWakeForTransactionsAreNoScan() throws InterruptedException {
+        makeAllDormant();
+        hosts.host(1).log(1).submit(add(accountIn(1), 1), TIMEOUT).join();
+
+        var outcomes = IntStream.rangeClosed(2, GROUPS)
+                .mapToObj(group -> hosts.host(1)
+                        .transaction()
+                        .add(add(accountIn(1), -1_000))
+                        .add(add(accountIn(group), 1_000))
+                        .commit(TIMEOUT))
+                .toList();
+
+        outcomes.forEach(outcome -> assertFalse(outcome.join().isCommitted()));
+        assertAllKeepRunning();
+    }
+
+    private void makeAllDormant() {
+        restartAll(Duration.ofMillis(500));
+        awaitRunningAtMost(0);
+        restartAll(Duration.ofMinutes(10));
+    }
+
+    private void assertAllKeepRunning() throws InterruptedException {
         BooleanSupplier allRun = () ->
                 hosts.hosts().stream().allMatch(host -> host.runningGroups().size() == GROUPS);
         hosts.await("all replicas run", allRun);
@@ -156,7 +185,7 @@ class DormantScansTest {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void theFirstUpgradedHostReportsATenantWhoseNewReleaseFails() {
         restartAll(Duration.ofMillis(500));
         awaitRunningAtMost(0);

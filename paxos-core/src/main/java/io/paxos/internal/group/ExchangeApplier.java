@@ -101,6 +101,9 @@ final class ExchangeApplier implements ExchangeMachine {
         if (ExchangeCodec.isVersion2(logged.payload())) {
             tablesInUse().upgrade();
         }
+        if (command instanceof ExchangeCommand.Advance) {
+            openSlot().countAsCommand();
+        }
         carrier = position;
         nextEntry = 0;
         byte[] result = tablesInUse().apply(position, command, this);

@@ -251,7 +251,10 @@ public sealed interface ExchangeCommand {
      */
     record Unlock(int coordinator, boolean releasesOutbox) implements ExchangeCommand {}
 
-    /** Has only the effects of every command of version 2: it upgrades the tables, and ends the waits that are due. */
+    /**
+     * Has only the effects of every command of version 2: it upgrades the tables, and ends the waits that are due. It
+     * counts as a use of the group, and so keeps the replicas from becoming dormant.
+     */
     record Advance() implements ExchangeCommand {}
 
     /**

@@ -191,7 +191,7 @@ final class DormancySteps {
                 if (entry.state() == State.AWAITED && replica.node() == null) {
                     dormant.awaitAll(); // The build may fail in the other groups too.
                 }
-                dormant.endClaim(row); // A close that has thrown leaves its claim.
+                dormant.endClaim(row); // A failed start or close leaves its claim.
                 dormant.remove(row.group());
                 if (replica.directory() != null && dormant.failedWakes.onEnded(replica.problem())) {
                     dormant.wake(nextToCheck());
@@ -218,7 +218,7 @@ final class DormancySteps {
             LocalReplica replica = Objects.requireNonNull(replicas.get(group));
             Row row = Objects.requireNonNull(dormant.entryOf(group)).row();
             activate(replica);
-            dormant.endClaim(row);
+            dormant.beginWake(row);
             replica.prefixAtWake = row.claim().knownChosen();
             if (replica.staysReserved) {
                 replica.staysReserved = false;

@@ -350,10 +350,18 @@ public final class DormantReplicas {
                 .allMatch(Claim::isDormant);
     }
 
+    void beginWake(Row row) {
+        logs.remove(row.group());
+        beats.beginWake(row.group(), timeOf(row));
+    }
+
     void endClaim(Row row) {
         logs.remove(row.group());
-        long millis = Math.max(accounts.ageOf(row), clockMillis() - row.sinceMillis());
-        beats.endDormantClaim(row.group(), new HostView.DormantTime(row.claim(), millis));
+        beats.endDormantClaim(row.group(), timeOf(row));
+    }
+
+    private HostView.DormantTime timeOf(Row row) {
+        return new HostView.DormantTime(row.claim(), Math.max(accounts.ageOf(row), clockMillis() - row.sinceMillis()));
     }
 
     void remove(int group) {

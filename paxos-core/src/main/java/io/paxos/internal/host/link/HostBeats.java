@@ -52,6 +52,9 @@ public final class HostBeats {
     /** The groups whose claim belongs to a dormant replica. */
     private final Set<Integer> dormant = new TreeSet<>();
 
+    /** The groups whose replica starts, and has not replaced its dormant claim yet. */
+    private final Set<Integer> waking = new TreeSet<>();
+
     /** What the next or current start of a replica learns about its dormant time. */
     private final Map<Integer, HostView.DormantTime> dormantTimes = new TreeMap<>();
 
@@ -74,6 +77,7 @@ public final class HostBeats {
         if (dormant.contains(group)) {
             return; // The replica is closing. A gap between its claim and the dormant one would wake its peers.
         }
+        waking.remove(group);
         Local before = peers.isEmpty() ? replicas.remove(group) : replicas.put(group, new Local(peers, onChange));
         for (NodeId former : before == null ? List.<NodeId>of() : before.peers) {
             if (!peers.contains(former)) {
@@ -107,10 +111,22 @@ public final class HostBeats {
         onChange.run();
     }
 
-    /** Withdraws the claim before the replica starts. Idempotent. */
-    public synchronized void endDormantClaim(int group, HostView.DormantTime time) {
+    /**
+     * Lets the replica's first claim replace the dormant one. In a gap between them, its peers would elect another
+     * leader than the preferred one, and would take this replica for absent.
+     */
+    public synchronized void beginWake(int group, HostView.DormantTime time) {
         if (dormant.remove(group)) {
             dormantTimes.put(group, time);
+            replicas.computeIfPresent(group, (_, local) -> new Local(local.peers, () -> {}));
+            waking.add(group);
+        }
+    }
+
+    /** Withdraws the dormant claim, unless the replica has replaced it. Idempotent. */
+    public synchronized void endDormantClaim(int group, HostView.DormantTime time) {
+        beginWake(group, time);
+        if (waking.contains(group)) {
             publish(group, Claim.NONE, List.of(), () -> {});
         }
     }

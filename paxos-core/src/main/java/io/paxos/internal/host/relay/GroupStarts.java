@@ -3,6 +3,8 @@ package io.paxos.internal.host.relay;
 
 import io.paxos.internal.base.admission.RefusalCause;
 import io.paxos.internal.base.admission.RefusalTexts;
+import io.paxos.internal.group.exchange.ExchangeCodec;
+import io.paxos.internal.group.exchange.ExchangeCommand.Advance;
 import io.paxos.internal.host.placement.GroupRecord;
 import io.paxos.internal.host.relay.RelayMessage.Ended;
 import io.paxos.internal.host.relay.RelayMessage.Join;
@@ -19,6 +21,9 @@ import java.util.TreeMap;
  *
  * <p>This host knows whether its own replica is dormant. Without one, it asks another host from time to time. The
  * question is the opening of a link, which every release answers.
+ *
+ * <p>A group that has woken gets an {@link Advance}. Its transaction may still wait long for a lock in another group,
+ * and many groups that wake together and apply nothing would close again at once.
  */
 final class GroupStarts {
     /** A caller that waits for some groups. */
@@ -60,7 +65,7 @@ final class GroupStarts {
             List<Waiter> waiters = asked.computeIfAbsent(group, absent -> new ArrayList<>());
             waiters.add(waiter);
             if (waiters.size() == 1) {
-                ask(group);
+                ask(group, parts.ports().isDormant(group));
             }
         }
     }
@@ -77,7 +82,7 @@ final class GroupStarts {
         return millis == null || nowMillis() - millis > parts.settings().penaltyMillis();
     }
 
-    private void ask(int group) {
+    private void ask(int group, boolean wasDormant) {
         GroupRecord listed = parts.ports().placement().groups().get(group);
         GroupRecord.Log log = listed == null ? null : listed.log();
         NodeId host = listed == null ? NodeId.NONE : new ReplicaChoice(parts).choose(listed, nowMillis());
@@ -85,7 +90,7 @@ final class GroupStarts {
             exchange.execute(() -> onAnswer(group, false));
             return;
         }
-        var question = new Question(group, host);
+        var question = new Question(group, host, wasDormant);
         parts.hosts().send(host, new Join(question.id, group, log.founding().id()));
         exchange.transactions().schedule(parts.settings().timeoutMillis(), () -> question.end(false));
     }
@@ -93,12 +98,14 @@ final class GroupStarts {
     private final class Question implements CalledHosts.Listener {
         private final int group;
         private final NodeId host;
+        private final boolean wasDormant;
         private final long id;
         private boolean hasEnded;
 
-        Question(int group, NodeId host) {
+        Question(int group, NodeId host, boolean wasDormant) {
             this.group = group;
             this.host = host;
+            this.wasDormant = wasDormant;
             this.id = parts.hosts().register(host, this, nowMillis());
         }
 
@@ -113,8 +120,18 @@ final class GroupStarts {
             if (!hasEnded) {
                 hasEnded = true;
                 parts.hosts().leave(host, id);
+                if (wasDormant && !isWaking) {
+                    keepRunning(group);
+                }
                 GroupStarts.this.onAnswer(group, isWaking);
             }
+        }
+    }
+
+    private void keepRunning(int group) {
+        if (exchange.marks().allowsVersion2() && !exchange.isClosed()) {
+            byte[] advance = ExchangeCodec.encode(new Advance(), true);
+            exchange.submit(group, advance, parts.settings().stallMillis(), _ -> {});
         }
     }
 
@@ -132,7 +149,7 @@ final class GroupStarts {
         }
         if (!patient.isEmpty()) {
             asked.put(group, patient);
-            exchange.transactions().schedule(parts.settings().tickMillis(), () -> ask(group));
+            exchange.transactions().schedule(parts.settings().tickMillis(), () -> ask(group, true));
         } else if (!isWaking) {
             seenMillis.put(group, nowMillis());
         }

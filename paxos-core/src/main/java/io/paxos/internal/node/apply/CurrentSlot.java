@@ -255,6 +255,11 @@ public final class CurrentSlot {
         return hasEntries;
     }
 
+    /** Counts the slot as a use of the group, although the state machine gets no command. */
+    public void countAsCommand() {
+        lastCommandSlot = number();
+    }
+
     long lastCommandSlot() {
         return lastCommandSlot;
     }

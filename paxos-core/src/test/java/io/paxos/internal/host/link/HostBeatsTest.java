@@ -137,6 +137,31 @@ class HostBeatsTest {
     }
 
     @Test
+    void firstClaimOfAWokenReplicaReplacesTheDormantOneWithoutAGap() {
+        var time = new HostView.DormantTime(DORMANT, 5);
+        a.beginDormantClaim(GROUP, DORMANT, List.of(D), wakes::incrementAndGet);
+
+        a.beginWake(GROUP, time);
+        assertEquals(DORMANT, settledClaimOfA());
+        assertEquals(time, a.view(GROUP, List.of(D), List.of()).dormantTime());
+
+        startOnA(D);
+        a.endDormantClaim(GROUP, time);
+        assertEquals(ACTIVE, settledClaimOfA());
+    }
+
+    @Test
+    void failedWakeWithdrawsTheDormantClaim() {
+        var time = new HostView.DormantTime(DORMANT, 5);
+        a.beginDormantClaim(GROUP, DORMANT, List.of(D), wakes::incrementAndGet);
+        a.beginWake(GROUP, time);
+
+        a.endDormantClaim(GROUP, time);
+
+        assertEquals(Claim.NONE, settledClaimOfA());
+    }
+
+    @Test
     void leaderOfADormantVoterRecordsItsTimeAtMostTwiceAnHour() {
         a.beginDormantClaim(GROUP, DORMANT, List.of(D), wakes::incrementAndGet);
 
