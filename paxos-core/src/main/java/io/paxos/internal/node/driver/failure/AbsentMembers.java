@@ -223,8 +223,13 @@ public final class AbsentMembers {
         // Followers exchange no messages, so a new leader gives a member time, unless it has missed that one before.
         boolean wasMissed = host.lacksBeats()
                 ? node.equals(leaderMonitor.lastOtherLeader())
-                : isVoter && !host.claims().containsKey(node);
+                : isVoter && !isRunning(host.claims().get(node));
         return wasMissed
                 || Math.min(silentMillis, clock.coreMillis() - leaderMonitor.changedMillis()) >= silentMillisMax;
+    }
+
+    /** A replica keeps its dormant claim during its start, which may hang. */
+    private static boolean isRunning(@Nullable Claim claim) {
+        return claim != null && !claim.isDormant();
     }
 }
