@@ -4,6 +4,7 @@ package io.paxos.internal.node.driver.failure;
 import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
+import io.paxos.internal.model.MembershipCommands;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.driver.ApplyFeed;
@@ -68,7 +69,9 @@ final class AttendanceReader implements ApplyFeed.Barrier {
             decisions.add(decided);
         }
         lastSlotIn = isOut ? lastSlotIn : lastSlot;
-        boolean hasNoCall = noOps.size() == Batch.commandCountOf(chosen.value());
+        // A leaving voter is out, and never enters again. It must still apply the end of its removal.
+        boolean hasNoCall =
+                noOps.size() == Batch.commandCountOf(chosen.value()) || MembershipCommands.find(chosen.value()) != null;
         if (!isOut || (hasNoCall && !wasBarred)) {
             allowedSlot = lastSlot;
             return;

@@ -7,6 +7,7 @@ import io.paxos.internal.message.Skip;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Batch;
 import io.paxos.internal.model.Command;
+import io.paxos.internal.model.MembershipCommands;
 import io.paxos.internal.model.Proposal;
 import io.paxos.internal.node.apply.RestorePoint;
 import io.paxos.internal.node.failure.Attendance;
@@ -39,7 +40,10 @@ class AttendanceReaderTest {
     }
 
     private void read(Command... commands) {
-        var batch = new Batch(0, 0, Batch.NEW_FORMATS_LEVEL, List.of(commands));
+        read(new Batch(0, 0, Batch.NEW_FORMATS_LEVEL, List.of(commands)));
+    }
+
+    private void read(Batch batch) {
         reader.read(List.of(new Proposal(reader.lastSlot() + 1, new Ballot(1, SELF), batch.encode())));
     }
 
@@ -47,6 +51,15 @@ class AttendanceReaderTest {
     void aStartKeepsTheDirectoryOut() {
         read(Command.noOp());
         read(WRITE);
+
+        assertEquals(12, reader.firstBarredSlot());
+    }
+
+    @Test
+    void aStepOfAMembershipChangeIsBarredOnlyBehindACommand() {
+        read(MembershipCommands.batchOf(MembershipCommands.complete(2), 0));
+        read(WRITE);
+        read(MembershipCommands.batchOf(MembershipCommands.complete(3), 0));
 
         assertEquals(12, reader.firstBarredSlot());
     }
