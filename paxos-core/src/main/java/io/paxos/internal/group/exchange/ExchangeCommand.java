@@ -253,7 +253,7 @@ public sealed interface ExchangeCommand {
 
     /**
      * Has only the effects of every command of version 2: it upgrades the tables, and ends the waits that are due. It
-     * counts as a use of the group, and so keeps the replicas from becoming dormant.
+     * also counts as a use of the group, which delays the dormancy of its replicas.
      */
     record Advance() implements ExchangeCommand {}
 

@@ -112,8 +112,8 @@ public final class HostBeats {
     }
 
     /**
-     * Lets the replica's first claim replace the dormant one. In a gap between them, its peers would elect another
-     * leader than the preferred one, and would take this replica for absent.
+     * Keeps the dormant claim until the replica publishes its own. Without a claim, its peers would pass it over in
+     * their election, even if it is the preferred leader.
      */
     public synchronized void beginWake(int group, HostView.DormantTime time) {
         if (dormant.remove(group)) {
@@ -125,7 +125,7 @@ public final class HostBeats {
 
     /** Withdraws the dormant claim, unless the replica has replaced it. Idempotent. */
     public synchronized void endDormantClaim(int group, HostView.DormantTime time) {
-        beginWake(group, time);
+        beginWake(group, time); // After a failed close, no wake has begun.
         if (waking.contains(group)) {
             publish(group, Claim.NONE, List.of(), () -> {});
         }

@@ -22,8 +22,8 @@ import java.util.TreeMap;
  * <p>This host knows whether its own replica is dormant. Without one, it asks another host from time to time. The
  * question is the opening of a link, which every release answers.
  *
- * <p>A group that has woken gets an {@link Advance}. Its transaction may still wait long for a lock in another group,
- * and many groups that wake together and apply nothing would close again at once.
+ * <p>Groups that wake together and apply nothing close again at once. But a transaction may wait long for a lock
+ * before its other groups get their parts. So each group that has woken gets an {@link Advance}.
  */
 final class GroupStarts {
     /** A caller that waits for some groups. */

@@ -228,7 +228,7 @@ public final class AbsentMembers {
                 || Math.min(silentMillis, clock.coreMillis() - leaderMonitor.changedMillis()) >= silentMillisMax;
     }
 
-    /** A replica keeps its dormant claim during its start, which may hang. */
+    /** A replica with a dormant claim is closed, or is in a start that may hang. */
     private static boolean isRunning(@Nullable Claim claim) {
         return claim != null && !claim.isDormant();
     }
