@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.LongAdder;
  * Takes a minority of the voters and any learners away, in all ways, while some commands throw on every member. Then it
  * brings them back one by one. It follows the random faults of a run, so some members are lost already.
  *
- * <p>{@code MinorityStopsNothing}: each good command completes in time, without an operator. The only exception is a
- * member that fails in the moment of a bad command. So none is sent in the moment of a crash.
+ * <p>{@code MinorityStopsNothing}: each good command completes in time, without an operator, unless a witness is
+ * full or a member fails in the moment of a bad command. So none is sent in the moment of a crash.
  */
 final class MinorityDown implements Upgrades {
 
@@ -187,7 +187,7 @@ final class MinorityDown implements Upgrades {
                     isGoodApplied = isApplied;
                 });
             }
-            return isGoodApplied;
+            return isGoodApplied || isTinyWitnessFull();
         });
         if (!isInTime && !log.recorder().hasViolation()) {
             List<String> failures = log.nodes().stream()
@@ -197,6 +197,13 @@ final class MinorityDown implements Upgrades {
             log.reportViolation(
                     "MinorityStopsNothing", "no good command of " + sender.id() + " completes; " + failures);
         }
+    }
+
+    /** A witness keeps the log for an absent voter, and pauses all writes at its limit. */
+    private boolean isTinyWitnessFull() {
+        return log.config().hasTinyWitness()
+                && log.nodes().stream()
+                        .anyMatch(node -> node.isUp() && node.process().isWitnessFull());
     }
 
     private long timeoutMillis(int timeouts) {
