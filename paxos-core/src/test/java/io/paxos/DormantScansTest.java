@@ -92,7 +92,7 @@ class DormantScansTest {
     @Order(2)
     void aTransactionTakesNoLockBeforeItsGroupsRun() {
         int payee = Internals.dormantGroupsOf(hosts.host(1)).stream()
-                .filter(group -> group > 2)
+                .filter(group -> group > 2 && isDormantEverywhere(group))
                 .findFirst()
                 .orElseThrow();
         var isStarting = new CompletableFuture<Boolean>();
@@ -120,6 +120,11 @@ class DormantScansTest {
         }
 
         assertTrue(outcome.join().isCommitted());
+    }
+
+    private boolean isDormantEverywhere(int group) {
+        return hosts.hosts().stream()
+                .allMatch(host -> Internals.dormantGroupsOf(host).contains(group));
     }
 
     @Test

@@ -92,7 +92,11 @@ final class GroupStarts {
         }
         var question = new Question(group, host, wasDormant);
         parts.hosts().send(host, new Join(question.id, group, log.founding().id()));
-        exchange.transactions().schedule(parts.settings().timeoutMillis(), () -> question.end(false));
+        // A busy host answers late, and its own replica may still be starting.
+        exchange.transactions()
+                .schedule(
+                        parts.settings().timeoutMillis(),
+                        () -> question.end(parts.ports().isDormant(group)));
     }
 
     private final class Question implements CalledHosts.Listener {
