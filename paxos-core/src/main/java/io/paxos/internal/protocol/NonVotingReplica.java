@@ -341,9 +341,14 @@ final class NonVotingReplica {
         }
     }
 
-    /** Forwards commands of sessions that are attached to this node. */
+    /**
+     * Forwards commands of sessions that are attached to this node. A removed node forwards only no-ops, because the
+     * skip of an earlier command can wait for its notice.
+     */
     void onSubmitted(List<Command> commands, EffectsBuilder out) {
-        if (isActivationDurable && !followed.ballot().isNone() && !removal.isRemoved()) {
+        boolean isAllowed =
+                !removal.isRemoved() || commands.stream().allMatch(each -> each.kind() == Command.Kind.NO_OP);
+        if (isActivationDurable && !followed.ballot().isNone() && isAllowed) {
             out.sendNow(followed.nextHop(), new Forward(1, commands));
         } else {
             CommandForwarder.refuseHere(commands, RefusalReason.NO_LEADER, out);

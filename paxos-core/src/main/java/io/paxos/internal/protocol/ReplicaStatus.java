@@ -63,7 +63,7 @@ public record ReplicaStatus(
      * HANDING_OVER           yes    refuses    FOLLOWER on takeover or timeout; the previous role without a successor
      * FOLLOWER_WITHOUT_VOTE  no     forwards   FOLLOWER, LEARNER or REMOVED, by a membership change
      * LEARNER                no     forwards   FOLLOWER or REMOVED, by a membership change
-     * REMOVED                no     refuses    LEARNER if its node is added again
+     * REMOVED                no     no-ops     LEARNER if its node is added again
      * </pre>
      *
      * <p>{@code RECOVERING} also has the transitions of {@code LEADING}. A role that forwards commands refuses them

@@ -66,6 +66,12 @@ final class AttendanceMutants {
                 Mutant.of("lost-directory-vouches", "C1", "a skip ignores the new directory of a failed voter")
                         .in("Incident", ": withSuccessors(voter))", ": Stream.of(voter))")
                         .caughtBy(CLUSTER + "aNewDirectoryThatHasAcknowledgedTheCommandPreventsItsSkip", SCRIPTED),
+                Mutant.of(
+                                "removed-member-is-mute",
+                                "C1",
+                                "a skip waits forever for a member that was removed meanwhile")
+                        .in("NonVotingReplica", "each.kind() == Command.Kind.NO_OP", "false")
+                        .caughtBy(CLUSTER + "aRemovedVoterStillReportsItsFailure", SCRIPTED),
                 Mutant.of("member-enters-early", "C1", "a skip waits for the catch-up of a returning member")
                         .in("OwnAttendance", "isCurrent && inRetry.isDue()", "inRetry.isDue()")
                         .caughtBy(CLUSTER + "aMemberEntersOnlyWhenItHasCaughtUp", SCRIPTED));

@@ -3,6 +3,7 @@ package io.paxos.internal.node.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.FrameFormat;
@@ -15,6 +16,7 @@ import io.paxos.internal.node.failure.Attendance;
 import io.paxos.internal.node.failure.AttendanceNotice;
 import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.protocol.ProtocolLimits;
+import io.paxos.internal.protocol.ReplicaStatus.Role;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -314,6 +316,74 @@ class AttendanceTest {
         awaitApplied(learner, "first");
 
         assertEquals(List.of(learner.self), leader.driver.attendance().ofAll().directoriesOf(learner.self.node()));
+    }
+
+    private List<ChangeOutcome> beginRemoval(TurnedNode node, int baseVersion) {
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        node.driver.changeMembership(
+                MembershipEdits.basedOn(baseVersion).remove(node.self.node()), 9_000, outcomes::add);
+        return outcomes;
+    }
+
+    private void assertDone(List<ChangeOutcome> outcomes) {
+        cluster.runUntil("the change ends", () -> !outcomes.isEmpty());
+        assertInstanceOf(ChangeOutcome.Done.class, outcomes.getFirst());
+    }
+
+    @Test
+    void aLeavingVoterNeedsNoEntryToApplyItsRemoval() {
+        TurnedNode staying = cluster.followers().get(1);
+        List<ChangeOutcome> outcomes = beginRemoval(absent, 1);
+
+        while (outcomes.isEmpty()) {
+            staying.submit("load", 20_000);
+            cluster.tick();
+        }
+
+        assertDone(outcomes);
+        assertEquals(Attendance.ALL_IN, leader.driver.attendance().ofAll());
+    }
+
+    @Test
+    void aRemovedVoterStillReportsItsFailure() {
+        assertSkipsAfterRemovalOf(absent, 1);
+    }
+
+    @Test
+    void aRemovedLeaderStillReportsItsFailure() {
+        assertSkipsAfterRemovalOf(leader, 1);
+    }
+
+    @Test
+    void aRemovedLearnerStillReportsItsFailure() {
+        TurnedNode learner = connect(cluster.join(4));
+        learner.machine = AttendanceTest::unlessBad;
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        leader.driver.changeMembership(
+                MembershipEdits.basedOn(1).addLearner(learner.self.node(), "d:1"), 9_000, outcomes::add);
+        assertDone(outcomes);
+        sendBadAndGood(learner, "first");
+        cluster.run(1_000);
+
+        assertSkipsAfterRemovalOf(learner, 2);
+    }
+
+    private void assertSkipsAfterRemovalOf(TurnedNode leaving, int baseVersion) {
+        TurnedNode staying = cluster.followers().get(1);
+        sendBadAndGood(staying, "before");
+        cluster.run(100);
+        leaving.applyStuck = true;
+        staying.submit("bad", 20_000);
+        staying.submit("good", 20_000);
+        cluster.run(100);
+        List<ChangeOutcome> outcomes = beginRemoval(leaving, baseVersion);
+        cluster.runUntil("the removal", () -> leaving.driver.status().replica().role() == Role.REMOVED);
+        assertFalse(staying.applied().contains("good"));
+
+        leaving.applyStuck = false;
+
+        awaitApplied(staying, "good");
+        cluster.runUntil("the removal is answered", () -> !outcomes.isEmpty());
     }
 
     @Test

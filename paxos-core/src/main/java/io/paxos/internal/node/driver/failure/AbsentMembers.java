@@ -4,7 +4,7 @@ package io.paxos.internal.node.driver.failure;
 import io.paxos.internal.message.Claim;
 import io.paxos.internal.message.Message;
 import io.paxos.internal.model.Command;
-import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.ApplyFeed;
 import io.paxos.internal.node.driver.DriverOptions;
 import io.paxos.internal.node.driver.DriverPorts;
@@ -25,8 +25,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,15 +187,20 @@ public final class AbsentMembers {
     private boolean isWitness(NodeId node, Contact contact) {
         return contact.directory != null
                 ? contact.directory.isWitness()
-                : duties.members().history().current().voters().stream()
-                        .anyMatch(voter -> voter.node().equals(node) && voter.isWitness());
+                : voterOf(node).filter(MemberId::isWitness).isPresent();
+    }
+
+    /** Includes a voter that the change in progress removes. */
+    private Optional<MemberId> voterOf(NodeId node) {
+        MembershipHistory history = duties.members().history();
+        return Stream.concat(Stream.of(history.current()), Stream.ofNullable(history.previous()))
+                .flatMap(membership -> membership.voters().stream())
+                .filter(voter -> voter.node().equals(node))
+                .findFirst();
     }
 
     private boolean isAbsent(NodeId node, Contact contact) {
-        Membership members = duties.members().history().current();
-        List<MemberId> asVoter = members.voters().stream()
-                .filter(voter -> voter.node().equals(node))
-                .toList();
+        List<MemberId> asVoter = voterOf(node).stream().toList();
         Attendance known = attendance.ofAll();
         if (asVoter.isEmpty() && !known.isMarked(node)) {
             return true; // No membership names a learner's directory. A new one could otherwise vouch for a lost one.

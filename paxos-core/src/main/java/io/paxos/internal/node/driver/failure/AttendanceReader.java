@@ -69,7 +69,7 @@ final class AttendanceReader implements ApplyFeed.Barrier {
             decisions.add(decided);
         }
         lastSlotIn = isOut ? lastSlotIn : lastSlot;
-        // A leaving voter is out, and never enters again. It must still apply the end of its removal.
+        // A member can be removed before it enters again. It must still apply the end of that change.
         boolean hasNoCall =
                 noOps.size() == Batch.commandCountOf(chosen.value()) || MembershipCommands.find(chosen.value()) != null;
         if (!isOut || (hasNoCall && !wasBarred)) {

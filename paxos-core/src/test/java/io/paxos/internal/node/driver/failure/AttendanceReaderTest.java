@@ -65,6 +65,13 @@ class AttendanceReaderTest {
     }
 
     @Test
+    void aCommandInTheOldFormatIsBarredToo() {
+        read(new Batch(0, 0, 0, List.of(WRITE)));
+
+        assertEquals(11, reader.firstBarredSlot());
+    }
+
+    @Test
     void aSnapshotCanTakeTheDirectoryOut() {
         read(IN);
         reader.onSnapshotInstalled(pointOf(20, SELF_OUT));
