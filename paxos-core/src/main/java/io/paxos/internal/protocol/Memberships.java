@@ -26,6 +26,7 @@ public final class Memberships {
     private @Nullable MembershipHistory history;
     private List<NodeId> otherVoters = List.of();
     private List<NodeId> learners = List.of();
+    private long removalSlot = Long.MAX_VALUE;
 
     /** The {@linkplain #epochOf epochs} of the current and the previous membership. */
     private long currentEpoch;
@@ -58,12 +59,25 @@ public final class Memberships {
         Membership previous = next.previous();
         previousEpoch = previous == null ? 0 : epochOnAdoption(previous);
         currentEpoch = epochOnAdoption(next.current());
+        if (namesOwnNode(next)) {
+            removalSlot = Long.MAX_VALUE;
+        } else if (history != null && namesOwnNode(history)) {
+            removalSlot = next.lastChangeSlot();
+        }
         history = next;
         List<NodeId> voters = next.voterNodes();
         otherVoters = voters.stream().filter(node -> !node.equals(self.node())).toList();
         learners = next.current().learners().stream()
                 .filter(node -> !voters.contains(node))
                 .toList();
+    }
+
+    private boolean namesOwnNode(MembershipHistory members) {
+        return members.voterNodes().contains(self.node()) || members.current().isLearner(self.node());
+    }
+
+    long removalSlot() {
+        return removalSlot;
     }
 
     /** Continues the current epoch only if no version was skipped, because a skipped one may have had other voters. */

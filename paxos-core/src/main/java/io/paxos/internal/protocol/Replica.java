@@ -423,6 +423,11 @@ public final class Replica {
         return shared.memberships.isFounded() ? shared.memberships.history() : null;
     }
 
+    /** Returns the slot that has completed this node's removal during this process, or {@code Long.MAX_VALUE}. */
+    public long removalSlot() {
+        return shared.memberships.removalSlot();
+    }
+
     /** Returns the progress of the other members that have reported it. Voters report only to the leader. */
     public List<MemberProgress> memberProgress() {
         return voter == null ? List.of() : voter.memberProgress(nowMillis);

@@ -72,6 +72,9 @@ final class AttendanceMutants {
                                 "a skip waits forever for a member that was removed meanwhile")
                         .in("NonVotingReplica", "each.kind() == Command.Kind.NO_OP", "false")
                         .caughtBy(CLUSTER + "aRemovedVoterStillReportsItsFailure", SCRIPTED),
+                Mutant.of("removed-member-answers", "C1", "a removed member acknowledges a command that is skipped")
+                        .in("OwnAttendance", ": replica.removalSlot()", ": Long.MAX_VALUE")
+                        .caughtBy(CLUSTER + "aRemovedMemberAcknowledgesNoLaterCommand", SCRIPTED),
                 Mutant.of("member-enters-early", "C1", "a skip waits for the catch-up of a returning member")
                         .in("OwnAttendance", "isCurrent && inRetry.isDue()", "inRetry.isDue()")
                         .caughtBy(CLUSTER + "aMemberEntersOnlyWhenItHasCaughtUp", SCRIPTED));

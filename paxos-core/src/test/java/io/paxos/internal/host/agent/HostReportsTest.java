@@ -7,7 +7,9 @@ import static io.paxos.internal.host.placement.Placements.n;
 import static io.paxos.internal.host.placement.Placements.planned;
 import static io.paxos.internal.host.placement.Placements.reports;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.host.HostParts;
 import io.paxos.internal.host.placement.GroupRecord;
@@ -18,6 +20,8 @@ import io.paxos.internal.host.placement.Report;
 import io.paxos.internal.journal.InspectedJournal;
 import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Founding;
+import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.DriverStatus;
 import io.paxos.model.ClusterId;
 import io.paxos.model.Incarnation;
@@ -77,6 +81,23 @@ class HostReportsTest {
                         1, old.hashSlots(), old.phase(), old.target(), false, log, old.replicas(), Lineage.NONE),
                 LeaderViews.of(founding.membership(), List.of(), List.of()));
         assertEquals(reports(new Report.Leads(1, founding.id(), new Ballot(1, SELF))), collected.toCommand());
+    }
+
+    @Test
+    void aChangeIsSettledOnlyAfterTheLeaderHasAppliedIt() {
+        assertFalse(reportsChangeOfSlot9(8));
+        assertTrue(reportsChangeOfSlot9(9));
+    }
+
+    private boolean reportsChangeOfSlot9(long applied) {
+        GroupRecord group = placement.groups().get(1);
+        Membership old = group.log().settled();
+        var next = new Membership(old.version() + 1, old.voters(), List.of(n(2)), old.quorums(), old.alpha());
+        var history = new MembershipHistory(1, 9, next, 10, null);
+        collected.addLeader(
+                group, LeaderViews.of(HolderStatuses.of(SELF, false, applied), history, List.of(), List.of()));
+        return collected.toCommand() instanceof PlacementCommand.Reports all
+                && all.reports().stream().anyMatch(Report.Settled.class::isInstance);
     }
 
     private void addReplica(int group, DriverStatus status) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.paxos.internal.message.FrameFormat;
 import io.paxos.internal.message.Message;
+import io.paxos.internal.node.client.CommandOutcome;
 import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.failure.SkipRequest;
 import io.paxos.internal.node.driver.member.ChangeOutcome;
@@ -358,14 +359,68 @@ class AttendanceTest {
     void aRemovedLearnerStillReportsItsFailure() {
         TurnedNode learner = connect(cluster.join(4));
         learner.machine = AttendanceTest::unlessBad;
-        List<ChangeOutcome> outcomes = new ArrayList<>();
-        leader.driver.changeMembership(
-                MembershipEdits.basedOn(1).addLearner(learner.self.node(), "d:1"), 9_000, outcomes::add);
-        assertDone(outcomes);
+        addLearner(learner);
         sendBadAndGood(learner, "first");
         cluster.run(1_000);
 
         assertSkipsAfterRemovalOf(learner, 2);
+    }
+
+    private void addLearner(TurnedNode learner) {
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        leader.driver.changeMembership(
+                MembershipEdits.basedOn(1).addLearner(learner.self.node(), "d:1"), 9_000, outcomes::add);
+        assertDone(outcomes);
+    }
+
+    /** The leaving node has a corrected build, and learns its removal and the later command at once. */
+    @Test
+    void aRemovedMemberAcknowledgesNoLaterCommand() {
+        absent.machine = command -> command;
+        TurnedNode staying = cluster.followers().get(1);
+        List<TurnedNode.Sent> forwarded = new ArrayList<>();
+        cluster.lost = sent -> sent.frame().message() instanceof Message.Forward && forwarded.add(sent);
+        List<CommandOutcome> outcomes = absent.submit("bad", 60_000);
+        cluster.tick();
+        cluster.lost = _ -> false;
+        cluster.down.add(number);
+        List<ChangeOutcome> removal = new ArrayList<>();
+        leader.driver.attendance().keepAllIn(); // The delay stands for a moment, in which no leader notices an absence.
+        leader.driver.changeMembership(MembershipEdits.basedOn(1).remove(absent.self.node()), 9_000, removal::add);
+        assertDone(removal);
+        leader.applyStuck = true;
+        staying.applyStuck = true;
+        forwarded.forEach(sent -> leader.inbox.addLast(sent.frame()));
+        cluster.run(100);
+
+        cluster.down.remove(number);
+        cluster.runUntil("the caller has an answer", () -> !outcomes.isEmpty());
+
+        assertInstanceOf(CommandOutcome.Unknown.class, outcomes.getFirst());
+        awaitApplied(absent, "bad");
+        assertEquals(ServiceState.REMOVED, absent.driver.status().service());
+    }
+
+    @Test
+    void aWitnessWithoutAVoteBlocksNoSkip() {
+        addLearner(connect(cluster.joinAsWitness(4)));
+        cluster.run(1_000);
+        cluster.down.add(4);
+
+        sendBadAndGood(leader, "good");
+
+        assertTrue(isOut(cluster.node(4)));
+    }
+
+    @Test
+    void aWitnessThatIsNotOutYetBlocksNoSkip() {
+        leader.driver.attendance().keepAllIn();
+        addLearner(connect(cluster.joinAsWitness(4)));
+        cluster.run(1_000);
+
+        sendBadAndGood(leader, "good");
+
+        assertEquals(List.of("good"), leader.applied());
     }
 
     private void assertSkipsAfterRemovalOf(TurnedNode leaving, int baseVersion) {

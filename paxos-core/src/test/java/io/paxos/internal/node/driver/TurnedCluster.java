@@ -137,6 +137,11 @@ public final class TurnedCluster {
         return restart(number, 1, empty);
     }
 
+    /** Like {@link #join}, for a witness with the next free number. */
+    TurnedNode joinAsWitness(int number) {
+        return startWitness(number, 1, join(number).log);
+    }
+
     public void tick() {
         nowMillis += TICK_MILLIS;
         for (TurnedNode node : nodes) {

@@ -184,10 +184,10 @@ public final class AbsentMembers {
         return notices;
     }
 
+    /** Only a membership proves that a node has no state machine. Any other witness is taken out, and stays out. */
     private boolean isWitness(NodeId node, Contact contact) {
-        return contact.directory != null
-                ? contact.directory.isWitness()
-                : voterOf(node).filter(MemberId::isWitness).isPresent();
+        return voterOf(node).filter(MemberId::isWitness).isPresent()
+                && (contact.directory == null || contact.directory.isWitness());
     }
 
     /** Includes a voter that the change in progress removes. */
@@ -195,7 +195,7 @@ public final class AbsentMembers {
         MembershipHistory history = duties.members().history();
         return Stream.concat(Stream.of(history.current()), Stream.ofNullable(history.previous()))
                 .flatMap(membership -> membership.voters().stream())
-                .filter(voter -> voter.node().equals(node))
+                .filter(voter -> voter.node().equals(node) && !history.current().isLearner(node))
                 .findFirst();
     }
 

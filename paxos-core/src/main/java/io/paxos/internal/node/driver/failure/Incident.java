@@ -251,6 +251,7 @@ final class Incident {
         return membershipsOf(members)
                 .flatMap(membership -> membership.learners().stream())
                 .filter(learner -> !voters.contains(learner) && !attendance.isOut(learner) && condition.test(learner))
+                .filter(learner -> attendance.isMarked(learner) || !answersAsWitness(learner))
                 .distinct()
                 .toList();
     }
@@ -261,6 +262,10 @@ final class Incident {
 
     private boolean answers(NodeId node) {
         return answering.stream().anyMatch(member -> member.node().equals(node));
+    }
+
+    private boolean answersAsWitness(NodeId node) {
+        return answering.stream().anyMatch(member -> member.node().equals(node) && member.isWitness());
     }
 
     private boolean hasFailed(MemberId member) {

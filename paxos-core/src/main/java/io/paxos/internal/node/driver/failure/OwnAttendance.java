@@ -85,6 +85,7 @@ public final class OwnAttendance {
         this.inRetry = new NoticeRetry(clock, leaderMonitor);
         this.outRetry = new NoticeRetry(clock, leaderMonitor);
         feed.setBarrier(reader);
+        feed.stopAtRemoval(() -> keepsAllIn ? Long.MAX_VALUE : replica.removalSlot());
     }
 
     /** Returns the attendance of all members, as far as this node has read the log. */

@@ -7,6 +7,7 @@ import io.paxos.internal.model.FoundingPlan;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.driver.DriverStatus;
+import io.paxos.internal.node.driver.ServiceState;
 import io.paxos.internal.node.driver.member.MembersView;
 import io.paxos.internal.node.runtime.NodeComponents;
 import io.paxos.internal.node.runtime.request.CallbackExecutor;
@@ -81,7 +82,9 @@ public final class MembershipReporter {
                     address + option);
         }
         checkLostVote(status);
-        boolean nowRemoved = status.replica().role() == ReplicaStatus.Role.REMOVED;
+        // Until the node has applied its slots, a skip may need it, and the application must not close it.
+        boolean nowRemoved = status.replica().role() == ReplicaStatus.Role.REMOVED
+                && (removed || status.service() == ServiceState.REMOVED);
         if (nowRemoved && !removed) {
             String next = command.equals("host")
                     ? "Stop it. Delete its directory only if no restore needs the replicas there"
