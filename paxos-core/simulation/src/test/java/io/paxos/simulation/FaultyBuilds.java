@@ -8,6 +8,7 @@ import io.paxos.internal.node.driver.failure.FailureView;
 import io.paxos.internal.node.driver.failure.SkipRequest;
 import io.paxos.internal.node.driver.failure.SkipRequest.Scope;
 import io.paxos.internal.node.failure.FailurePolicy;
+import io.paxos.internal.protocol.ReplicaStatus;
 import io.paxos.internal.simulation.FaultClass;
 import io.paxos.internal.simulation.Simulator;
 import io.paxos.internal.simulation.bank.KeyedCommand;
@@ -297,7 +298,8 @@ final class FaultyBuilds implements Upgrades {
         boolean isOfMember = isMember
                 || (members.voters().stream().anyMatch(voter -> voter.node().equals(node.id()))
                         && node.process().isAttendanceKnown());
-        boolean isAsked = isOfMember && !node.isDamaged() && !isCoveredByForce(position);
+        boolean isRemoved = node.process().status().replica().role() == ReplicaStatus.Role.REMOVED;
+        boolean isAsked = (isOfMember || isRemoved) && !node.isDamaged() && !isCoveredByForce(position);
         return !isAsked && !skippedBeforeStart.get(node.member()).contains(position);
     }
 

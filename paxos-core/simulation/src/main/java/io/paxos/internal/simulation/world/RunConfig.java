@@ -129,9 +129,11 @@ public final class RunConfig {
         // With the largest alpha, each change adds 1,024 slots. The slowest ways to catch up would then exceed the time
         // limit of ProgressAfterFaults.
         boolean hasLongLog = changesMembers && alpha == 1_024;
+        // A skip needs a free moment, so it follows those slots. One by one, they would also take too long.
+        int inFlightSlotsMin = hasLongLog && overrides.hasUpgrades() && !overrides.isRecorded() ? 16 : 1;
         DriverOptions baseOptions = defaults
                 ? DriverOptions.of(timing, ProtocolLimits.DEFAULT, 16 << 20, 64 << 20, STALL_MILLIS)
-                : drawDriverOptions(random, timing, alpha, hasLongLog);
+                : drawDriverOptions(random, timing, alpha, hasLongLog, inFlightSlotsMin);
         // The clients of a run with splits never pause. A fetch then needs a source that retains its snapshot.
         this.driverOptions = faults.contains(FaultClass.SNAPSHOTS)
                 ? baseOptions.with(drawSnapshots(random, hasLongLog, overrides.splits()))
@@ -301,8 +303,8 @@ public final class RunConfig {
     }
 
     private static DriverOptions drawDriverOptions(
-            SplittableRandom random, Timing timing, int alpha, boolean hasLongLog) {
-        int inFlightSlotsMax = pick(random, 1, 4, 16, 64);
+            SplittableRandom random, Timing timing, int alpha, boolean hasLongLog, int inFlightSlotsMin) {
+        int inFlightSlotsMax = Math.max(inFlightSlotsMin, pick(random, 1, 4, 16, 64));
         int openVotesMax = Math.max(inFlightSlotsMax, 2 * alpha) * pick(random, 1, 8);
         int batchBytesMax = pick(random, 1_024, 16 << 10);
         int pageBytesMax = batchBytesMax * pick(random, 1, 8);

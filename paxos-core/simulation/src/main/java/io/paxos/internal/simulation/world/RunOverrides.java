@@ -44,6 +44,10 @@ public record RunOverrides(
                 quorums, exactTiming, nodeDefaults, hosts, splits, exchange, commitTime, ofLog, scene, isRecorded);
     }
 
+    boolean hasUpgrades() {
+        return !upgrades.equals(NONE.upgrades);
+    }
+
     public RunOverrides withScene(FaultScene other) {
         return new RunOverrides(
                 quorums, exactTiming, nodeDefaults, hosts, splits, exchange, commitTime, upgrades, other, isRecorded);
