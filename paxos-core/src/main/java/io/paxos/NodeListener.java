@@ -61,9 +61,6 @@ public interface NodeListener {
      */
     default void membershipChanged(MembershipStatus membership) {}
 
-    /**
-     * Reports that this node is no longer a member, and has applied the log up to its removal. It refuses commands and
-     * runs until the application closes it.
-     */
+    /** Reports that this node is no longer a member. It refuses commands and runs until the application closes it. */
     default void removed() {}
 }

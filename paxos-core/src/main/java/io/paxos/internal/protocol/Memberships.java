@@ -43,6 +43,7 @@ public final class Memberships {
         Founding founding = recovered.founding();
         if (stored != null) {
             set(stored);
+            removalSlot = stored.allowsChanges() && !namesOwnNode(stored) ? stored.lastChangeSlot() : Long.MAX_VALUE;
         } else if (founding != null) {
             onFounded(founding.membership());
         }

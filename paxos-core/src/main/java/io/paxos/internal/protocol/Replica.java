@@ -423,7 +423,7 @@ public final class Replica {
         return shared.memberships.isFounded() ? shared.memberships.history() : null;
     }
 
-    /** Returns the slot that has completed this node's removal during this process, or {@code Long.MAX_VALUE}. */
+    /** Returns the slot that has completed this node's removal, or {@code Long.MAX_VALUE}. */
     public long removalSlot() {
         return shared.memberships.removalSlot();
     }

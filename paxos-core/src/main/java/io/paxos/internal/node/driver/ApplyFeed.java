@@ -8,7 +8,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,8 +63,6 @@ public final class ApplyFeed {
 
     private Gate gate = next -> true;
     private Barrier barrier = Barrier.NONE;
-    private LongSupplier removalSlot = () -> Long.MAX_VALUE;
-    private long passedRemovalSlot;
 
     /** The slots from {@link #next} on that wait for the gate. */
     private final ArrayDeque<Proposal> waiting = new ArrayDeque<>(0);
@@ -115,34 +112,6 @@ public final class ApplyFeed {
     /** Call it before the first slot. */
     public void setBarrier(Barrier ofLog) {
         barrier = ofLog;
-    }
-
-    /**
-     * Stops the feed after the slot of this node's removal, until {@link #passRemoval}. The others skip a later command
-     * without asking this node, so no caller may see its effect here.
-     *
-     * @param slot returns {@code Long.MAX_VALUE} while the node is a member
-     */
-    public void stopAtRemoval(LongSupplier slot) {
-        removalSlot = slot;
-    }
-
-    /** Returns whether the feed stops at a removal. */
-    public boolean awaitsRemoval() {
-        return removalSlot.getAsLong() != Long.MAX_VALUE && !hasPassedRemoval();
-    }
-
-    /** Continues beyond the removal, so that the node can still trim its log. It must refuse all callers from now on. */
-    public void passRemoval() {
-        passedRemovalSlot = removalSlot.getAsLong();
-    }
-
-    public boolean hasPassedRemoval() {
-        return passedRemovalSlot == removalSlot.getAsLong();
-    }
-
-    private long firstBarredSlot() {
-        return Math.min(barrier.firstBarredSlot(), awaitsRemoval() ? removalSlot.getAsLong() + 1 : Long.MAX_VALUE);
     }
 
     /**
@@ -204,7 +173,7 @@ public final class ApplyFeed {
     private boolean mayTake(Proposal proposal) {
         long heldBytes = backlogBytes + waitingBytes;
         boolean fits = heldBytes == 0 || heldBytes + proposal.value().length() <= backlogBytesMax;
-        return fits && proposal.slot() < firstBarredSlot();
+        return fits && proposal.slot() < barrier.firstBarredSlot();
     }
 
     private long nextMissing() {
@@ -277,7 +246,7 @@ public final class ApplyFeed {
         barrier.read(page);
         List<Proposal> toApply = new ArrayList<>(page.size());
         for (Proposal proposal : page) {
-            if (proposal.slot() >= firstBarredSlot()) {
+            if (proposal.slot() >= barrier.firstBarredSlot()) {
                 break;
             }
             if (proposal.slot() != nextMissing() || proposal.slot() > knownChosen) {
@@ -370,14 +339,12 @@ public final class ApplyFeed {
     }
 
     private long lastAllowedSlot() {
-        return Math.min(knownChosen, firstBarredSlot() - 1);
+        return Math.min(knownChosen, barrier.firstBarredSlot() - 1);
     }
 
     /** Returns whether the known-chosen log offers the state machine nothing more. */
     public boolean isExhausted() {
-        return applied >= knownChosen
-                || (applied >= lastAllowedSlot() && barrier.lastSlot() >= knownChosen)
-                || (awaitsRemoval() && applied >= removalSlot.getAsLong());
+        return applied >= knownChosen || (applied >= lastAllowedSlot() && barrier.lastSlot() >= knownChosen);
     }
 
     /** Whether all known-chosen slots have been fed, or wait for the gate. */

@@ -21,6 +21,7 @@ import io.paxos.internal.protocol.ReplicaStatus.Role;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -385,7 +386,6 @@ class AttendanceTest {
         cluster.lost = _ -> false;
         cluster.down.add(number);
         List<ChangeOutcome> removal = new ArrayList<>();
-        leader.driver.attendance().keepAllIn(); // The delay stands for a moment, in which no leader notices an absence.
         leader.driver.changeMembership(MembershipEdits.basedOn(1).remove(absent.self.node()), 9_000, removal::add);
         assertDone(removal);
         leader.applyStuck = true;
@@ -397,8 +397,13 @@ class AttendanceTest {
         cluster.runUntil("the caller has an answer", () -> !outcomes.isEmpty());
 
         assertInstanceOf(CommandOutcome.Unknown.class, outcomes.getFirst());
-        awaitApplied(absent, "bad");
-        assertEquals(ServiceState.REMOVED, absent.driver.status().service());
+        leader.applyStuck = false;
+        staying.applyStuck = false;
+        for (int i = 0; i < 100; i++) {
+            staying.submit("later", 20_000);
+            cluster.run(50);
+        }
+        assertEquals(Set.of("later"), Set.copyOf(absent.applied()));
     }
 
     @Test

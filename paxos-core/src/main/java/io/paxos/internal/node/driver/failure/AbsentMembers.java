@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * does not wake. A wrong suspicion is safe, and costs the member one round trip.
  *
  * <p>While a member is out, the leader also records how far it has applied the log. The member can then apply the log
- * while it fetches the rest.
+ * while it fetches the rest. A removed node that keeps running needs that record too, or it could never trim its log.
  *
  * <p>Used only by the driver's thread.
  */
@@ -71,6 +71,9 @@ public final class AbsentMembers {
     private long checkedLeaderChanges;
     private long checkedVersion;
     private long passedSlot;
+
+    /** Whether a node outside the membership has sent a frame since the last {@code Passed}. */
+    private boolean hasRemovedFollower;
 
     public AbsentMembers(
             MemberId self,
@@ -109,6 +112,7 @@ public final class AbsentMembers {
             contact.directory = sender;
             contact.heardMillis = clock.coreMillis();
         }
+        hasRemovedFollower |= contact == null;
     }
 
     private Contact contactOf(NodeId member) {
@@ -162,7 +166,7 @@ public final class AbsentMembers {
         List<Command> notices = new ArrayList<>(0);
         List<NodeId> others = duties.members().others();
         contacts.keySet().retainAll(others);
-        boolean isAnyOut = false;
+        boolean isAnyOut = hasRemovedFollower;
         for (NodeId node : others) {
             Contact contact = contactOf(node);
             if (isWitness(node, contact)) {
@@ -179,6 +183,7 @@ public final class AbsentMembers {
         // A witness passes a command without a call, and so also one that is still to be skipped.
         if ((isAnyOut || !notices.isEmpty()) && !self.isWitness() && feed.applied() >= passedSlot + PASSED_SLOTS_MIN) {
             passedSlot = feed.applied();
+            hasRemovedFollower = false;
             notices.add(new AttendanceNotice.Passed(passedSlot).toCommand());
         }
         return notices;

@@ -15,17 +15,20 @@ import io.paxos.model.MemberId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Follows the {@link Attendance} through the chosen log, ahead of the state machine. While this directory is out, the
  * others skip commands without asking it. So it may apply a slot only when it has read each skip that can concern that
- * slot. Two entries prove that: its own {@code In}, and a {@code Passed} for the slot.
+ * slot. Two entries prove that: its own {@code In}, and a {@code Passed} for the slot. The same holds after its
+ * removal.
  *
  * <p>Used only by the driver's thread.
  */
 final class AttendanceReader implements ApplyFeed.Barrier {
 
     private final MemberId self;
+    private final LongSupplier removalSlot;
     private final Consumer<List<Skip>> store;
 
     /** The skips that were read beyond the {@link #allowedSlot}. */
@@ -36,9 +39,13 @@ final class AttendanceReader implements ApplyFeed.Barrier {
     private long allowedSlot;
     private long lastSlotIn;
 
-    /** @param store passes skips to the applying thread, ahead of the slots that are fed next */
-    AttendanceReader(MemberId self, RestorePoint restored, Consumer<List<Skip>> store) {
+    /**
+     * @param removalSlot returns the slot of this node's removal, or {@code Long.MAX_VALUE}
+     * @param store passes skips to the applying thread, ahead of the slots that are fed next
+     */
+    AttendanceReader(MemberId self, RestorePoint restored, LongSupplier removalSlot, Consumer<List<Skip>> store) {
         this.self = self;
+        this.removalSlot = removalSlot;
         this.store = store;
         this.attendance = restored.attendance();
         this.lastSlot = restored.slot();
@@ -63,7 +70,7 @@ final class AttendanceReader implements ApplyFeed.Barrier {
         lastSlot++;
         List<Command> noOps = Batch.noOpsOf(chosen.value());
         attendance = attendance.in(noOps, Batch.featureLevelOf(chosen.value()));
-        boolean isOut = isOut();
+        boolean isOut = isOut() || (lastSlot > removalSlot.getAsLong() && !self.isWitness());
         Skip decided = isOut || wasBarred ? SkipCodec.decidedIn(chosen) : null;
         if (decided != null) {
             decisions.add(decided);

@@ -81,11 +81,14 @@ public final class OwnAttendance {
         this.options = options;
         this.duties = duties;
         this.failures = failures;
-        this.reader = new AttendanceReader(self, restored, failures.skips()::storeNew);
+        this.reader = new AttendanceReader(self, restored, this::removalSlot, failures.skips()::storeNew);
         this.inRetry = new NoticeRetry(clock, leaderMonitor);
         this.outRetry = new NoticeRetry(clock, leaderMonitor);
         feed.setBarrier(reader);
-        feed.stopAtRemoval(() -> keepsAllIn ? Long.MAX_VALUE : replica.removalSlot());
+    }
+
+    private long removalSlot() {
+        return keepsAllIn ? Long.MAX_VALUE : replica.removalSlot();
     }
 
     /** Returns the attendance of all members, as far as this node has read the log. */

@@ -315,9 +315,9 @@ public final class MemberDuties {
 
     /** Advances removal, addresses, changes and the exchange of member states. */
     public void endIteration(boolean isCrowded) {
-        // Wait until the slots up to the removal are applied, so that callers get their results.
+        // Wait until all chosen slots are applied, so that callers get the results that precede the removal.
         // A removed node that waits at a failed command never applies them, so it answers at once.
-        boolean isCurrent = feed.isExhausted() || feed.hasPassedRemoval();
+        boolean isCurrent = feed.isExhausted();
         boolean answersCallers = members.isOutsideMembership()
                 && (isCurrent || service.waitsAtCommand())
                 && replica.status().role() == ReplicaStatus.Role.REMOVED;
@@ -325,10 +325,6 @@ public final class MemberDuties {
         if (answersCallers) {
             session.onRemoved();
             reads.onRemoved();
-        }
-        if (removed && feed.awaitsRemoval()) {
-            reads.failWaiting(ReadScheduler.REMOVED);
-            feed.passRemoval();
         }
         service.endIteration();
         survey.endIteration(clock.iterationMillis());

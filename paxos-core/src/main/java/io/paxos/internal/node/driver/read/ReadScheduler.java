@@ -53,7 +53,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Used only by the driver's thread.
  */
 public final class ReadScheduler {
-    public static final ReadFailure REMOVED = ReadFailure.of(ReadFailure.Kind.CLOSED, NodeOutcomes.NODE_REMOVED);
 
     private static final class Waiting {
         private final ReadTask read;
@@ -421,9 +420,10 @@ public final class ReadScheduler {
 
     /** Fails the reads that need a leader, because this node is no longer a member. */
     public void onRemoved() {
-        expire(byLease, REMOVED, Long.MAX_VALUE);
-        expire(arrived, REMOVED, Long.MAX_VALUE);
-        expire(asking, REMOVED, Long.MAX_VALUE);
+        ReadFailure removed = ReadFailure.of(ReadFailure.Kind.CLOSED, NodeOutcomes.NODE_REMOVED);
+        expire(byLease, removed, Long.MAX_VALUE);
+        expire(arrived, removed, Long.MAX_VALUE);
+        expire(asking, removed, Long.MAX_VALUE);
     }
 
     /** Fails the reads that the applying thread has not got yet. */

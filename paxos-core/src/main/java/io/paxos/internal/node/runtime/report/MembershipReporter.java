@@ -31,6 +31,7 @@ public final class MembershipReporter {
 
     private static final Logger LOG = Loggers.of(MembershipReporter.class);
     private static final long REPEAT_MILLIS = 10_000;
+    private static final long APPLY_WAIT_MILLIS = 20_000;
 
     private final String node;
     final NodeId self;
@@ -47,6 +48,7 @@ public final class MembershipReporter {
     private long version;
     private boolean changeComplete;
     private boolean removed;
+    private long outsideSinceMillis = Long.MAX_VALUE;
     private boolean warnedAboutVote;
     private long nextReminderMillis;
 
@@ -82,9 +84,13 @@ public final class MembershipReporter {
                     address + option);
         }
         checkLostVote(status);
-        // Until the node has applied its slots, a skip may need it, and the application must not close it.
-        boolean nowRemoved = status.replica().role() == ReplicaStatus.Role.REMOVED
-                && (removed || status.service() == ServiceState.REMOVED);
+        boolean isOutside = status.replica().role() == ReplicaStatus.Role.REMOVED;
+        outsideSinceMillis = isOutside ? Math.min(outsideSinceMillis, nowMillis) : Long.MAX_VALUE;
+        // A skip may need the node until it has applied its slots. But its state machine may also hang for good.
+        boolean nowRemoved = isOutside
+                && (removed
+                        || status.service() == ServiceState.REMOVED
+                        || nowMillis - outsideSinceMillis >= APPLY_WAIT_MILLIS);
         if (nowRemoved && !removed) {
             String next = command.equals("host")
                     ? "Stop it. Delete its directory only if no restore needs the replicas there"

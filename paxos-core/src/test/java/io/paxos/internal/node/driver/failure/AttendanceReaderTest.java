@@ -33,7 +33,8 @@ class AttendanceReaderTest {
     private static final Skip SKIP = new Skip(new Position(11, 0), 0, "Odd");
 
     private final List<Skip> stored = new ArrayList<>();
-    private final AttendanceReader reader = new AttendanceReader(SELF, pointOf(10, SELF_OUT), stored::addAll);
+    private final AttendanceReader reader =
+            new AttendanceReader(SELF, pointOf(10, SELF_OUT), () -> Long.MAX_VALUE, stored::addAll);
 
     private static RestorePoint pointOf(long slot, Attendance attendance) {
         return new RestorePoint(slot, 0, 0, null, true, 0, attendance);
