@@ -407,6 +407,22 @@ class AttendanceTest {
     }
 
     @Test
+    void aRemovedNodeThatFollowsAnotherVoterStillAppliesTheLog() {
+        assertDone(beginRemoval(absent, 1));
+        cluster.lost = sent -> sent.to().equals(leader.self.node())
+                && sent.frame().sender().equals(absent.self)
+                && !(sent.frame().message() instanceof Message.MemberState);
+        cluster.run(3_000);
+
+        for (int i = 0; i < 100; i++) {
+            leader.submit("later", 20_000);
+            cluster.run(50);
+        }
+
+        assertTrue(absent.applied().contains("later"));
+    }
+
+    @Test
     void aWitnessWithoutAVoteBlocksNoSkip() {
         addLearner(connect(cluster.joinAsWitness(4)));
         cluster.run(1_000);

@@ -38,6 +38,7 @@ final class AttendanceReader implements ApplyFeed.Barrier {
     private long lastSlot;
     private long allowedSlot;
     private long lastSlotIn;
+    private boolean hasSeenNewFormats;
 
     /**
      * @param removalSlot returns the slot of this node's removal, or {@code Long.MAX_VALUE}
@@ -69,8 +70,10 @@ final class AttendanceReader implements ApplyFeed.Barrier {
         boolean wasBarred = isBarred();
         lastSlot++;
         List<Command> noOps = Batch.noOpsOf(chosen.value());
-        attendance = attendance.in(noOps, Batch.featureLevelOf(chosen.value()));
-        boolean isOut = isOut() || (lastSlot > removalSlot.getAsLong() && !self.isWitness());
+        int featureLevel = Batch.featureLevelOf(chosen.value());
+        attendance = attendance.in(noOps, featureLevel);
+        hasSeenNewFormats |= featureLevel == Batch.NEW_FORMATS_LEVEL;
+        boolean isOut = isOut() || isRemoved();
         Skip decided = isOut || wasBarred ? SkipCodec.decidedIn(chosen) : null;
         if (decided != null) {
             decisions.add(decided);
@@ -88,6 +91,11 @@ final class AttendanceReader implements ApplyFeed.Barrier {
                 allowedSlot = Math.clamp(passed.slot(), allowedSlot, lastSlot);
             }
         }
+    }
+
+    /** Before the switch, no leader writes a {@code Passed}, so a removed node would wait forever. */
+    private boolean isRemoved() {
+        return lastSlot > removalSlot.getAsLong() && hasSeenNewFormats && !self.isWitness();
     }
 
     private void storeDecisions() {

@@ -53,6 +53,7 @@ public final class OwnAttendance {
 
     private @Nullable JournalRead read;
     private long readAtMillis = Long.MIN_VALUE;
+    private long askAtMillis = Long.MIN_VALUE;
     private boolean keepsAllIn;
     private boolean isClosing;
     private @Nullable Runnable closeListener;
@@ -124,6 +125,8 @@ public final class OwnAttendance {
     public void endIteration() {
         if (isClosing) {
             continueLeaving();
+        } else if (reader.lastSlot() > removalSlot()) {
+            askForPassed();
         } else if (reader.isOut()) {
             enterIfCurrent();
         } else {
@@ -132,6 +135,14 @@ public final class OwnAttendance {
             if (lags && !self.isWitness() && !replica.isAsleep()) {
                 submitOut(REPEAT_TIMEOUTS * options.timing().electionTimeoutMaxMillis());
             }
+        }
+    }
+
+    /** A removed node may follow the log through any voter. The leader writes a {@code Passed} if it hears of it. */
+    private void askForPassed() {
+        if (reader.isBarred() && clock.iterationMillis() >= askAtMillis) {
+            askAtMillis = clock.iterationMillis() + options.timing().electionTimeoutMaxMillis();
+            duties.askMembers();
         }
     }
 

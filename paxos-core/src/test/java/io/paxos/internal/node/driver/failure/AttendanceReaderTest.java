@@ -66,6 +66,17 @@ class AttendanceReaderTest {
     }
 
     @Test
+    void aRemovalBarsCommandsFromTheSwitchOn() {
+        var removed = new AttendanceReader(SELF, pointOf(10, Attendance.ALL_IN), () -> 10, stored::addAll);
+        for (int level : List.of(0, Batch.NEW_FORMATS_LEVEL, 0)) {
+            var batch = new Batch(0, 0, level, List.of(WRITE));
+            removed.read(List.of(new Proposal(removed.lastSlot() + 1, new Ballot(1, SELF), batch.encode())));
+        }
+
+        assertEquals(12, removed.firstBarredSlot());
+    }
+
+    @Test
     void aCommandInTheOldFormatIsBarredToo() {
         read(new Batch(0, 0, 0, List.of(WRITE)));
 
