@@ -138,9 +138,14 @@ record CommandForwarder(SharedState shared, Proposer proposer, PendingCommands p
         return refused;
     }
 
+    /** A skip waits for the notices of members, and so does the addition of a learner. */
+    private static boolean isNotice(Command command) {
+        return command.kind() == Command.Kind.NO_OP && command.session().isNone() && command.payload().length > 0;
+    }
+
     /** A node that cannot reach the witness does not vouch. The writes that travel with its start or repair pass. */
     private boolean passesWitnessGate(List<Command> ofSession) {
-        if (ofSession.stream().anyMatch(CommandRules::isEssential)) {
+        if (ofSession.stream().anyMatch(each -> CommandRules.isEssential(each) || isNotice(each))) {
             return true;
         }
         return ofSession.stream()

@@ -75,6 +75,9 @@ final class AttendanceMutants {
                 Mutant.of("removed-member-answers", "C1", "a removed member acknowledges a command that is skipped")
                         .in("OwnAttendance", ": replica.removalSlot()", ": Long.MAX_VALUE")
                         .caughtBy(CLUSTER + "aRemovedMemberAcknowledgesNoLaterCommand", SCRIPTED),
+                Mutant.of("new-learner-is-awaited", "C1", "a skip waits for a learner that was added after the command")
+                        .in("PendingChanges", "feed.applied() >= change.outSlot", "true")
+                        .caughtBy(CLUSTER + "aNewLearnerThatNeverStartsBlocksNoEarlierCommand", SCRIPTED),
                 Mutant.of("member-enters-early", "C1", "a skip waits for the catch-up of a returning member")
                         .in("OwnAttendance", "isCurrent && inRetry.isDue()", "inRetry.isDue()")
                         .caughtBy(CLUSTER + "aMemberEntersOnlyWhenItHasCaughtUp", SCRIPTED));

@@ -18,6 +18,7 @@ import io.paxos.internal.node.failure.AttendanceNotice;
 import io.paxos.internal.node.failure.FailurePolicy;
 import io.paxos.internal.protocol.ProtocolLimits;
 import io.paxos.internal.protocol.ReplicaStatus.Role;
+import io.paxos.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -420,6 +421,24 @@ class AttendanceTest {
         }
 
         assertTrue(absent.applied().contains("later"));
+    }
+
+    @Test
+    void aNewLearnerThatNeverStartsBlocksNoEarlierCommand() {
+        absent.applyStuck = true;
+        leader.submit("bad", 20_000);
+        leader.submit("good", 20_000);
+        cluster.run(100);
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        leader.driver.changeMembership(
+                MembershipEdits.basedOn(1).addLearner(new NodeId(4), "d:1"), 9_000, outcomes::add);
+        cluster.run(500);
+
+        absent.applyStuck = false;
+
+        awaitApplied(leader, "good");
+        assertDone(outcomes);
+        sendBadAndGood(leader, "later");
     }
 
     @Test

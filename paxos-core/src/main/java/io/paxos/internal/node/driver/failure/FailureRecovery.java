@@ -202,7 +202,7 @@ public final class FailureRecovery {
     private void begin(Stage first, OpenFailure open) {
         long slot = open.failure().slot();
         laterLog = laterLog == null ? new LogAfterFailure(slot) : laterLog.continueAt(slot);
-        incident = new Incident(open, membersAt(open), laterLog);
+        incident = new Incident(self, open, membersAt(open), laterLog);
         stage = first;
         awaitsStep = false;
         read = null;

@@ -30,6 +30,7 @@ final class Incident {
     final OpenFailure open;
     final ApplyFailure failure;
     final LogAfterFailure log;
+    private final MemberId self;
     private final MembershipHistory membersAtCall;
 
     /** The members that have passed the slot, with the applied slot that first showed it. */
@@ -38,7 +39,8 @@ final class Incident {
     /** The directories that answer. */
     private Set<MemberId> answering = Set.of();
 
-    Incident(OpenFailure open, MembershipHistory membersAtCall, LogAfterFailure log) {
+    Incident(MemberId self, OpenFailure open, MembershipHistory membersAtCall, LogAfterFailure log) {
+        this.self = self;
         this.open = open;
         this.failure = open.failure();
         this.membersAtCall = membersAtCall;
@@ -188,14 +190,21 @@ final class Incident {
     /** Returns the members that a skip waits for, and that have neither failed nor answered. */
     List<NodeId> silentMembers(MembershipHistory members) {
         return Stream.concat(
-                        votersWith(members, voter -> !hasFailed(voter) && !isKnownToRun(voter.node())).stream(),
+                        votersWith(members, voter -> !hasFailed(voter) && !isKnownToRun(voter.node()) && !isLost(voter))
+                                .stream(),
                         learnersWith(members, learner -> kindsOf(learner).isEmpty() && !isKnownToRun(learner)).stream())
                 .toList();
     }
 
     /** Returns the voters that answer from another directory than the one that a skip waits for. */
     private List<NodeId> lostMembers(MembershipHistory members) {
-        return votersWith(members, voter -> !hasFailed(voter) && !answering.contains(voter) && answers(voter.node()));
+        return votersWith(members, voter -> !hasFailed(voter) && isLost(voter));
+    }
+
+    private boolean isLost(MemberId voter) {
+        return voter.node().equals(self.node())
+                ? !voter.equals(self)
+                : !answering.contains(voter) && answers(voter.node());
     }
 
     private static void add(List<NodeId> nodes, String predicate, List<String> reasons) {

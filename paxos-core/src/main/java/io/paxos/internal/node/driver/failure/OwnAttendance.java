@@ -86,6 +86,11 @@ public final class OwnAttendance {
         this.inRetry = new NoticeRetry(clock, leaderMonitor);
         this.outRetry = new NoticeRetry(clock, leaderMonitor);
         feed.setBarrier(reader);
+        duties.changes().connect(this::canTakeOut, reader::attendance);
+    }
+
+    private boolean canTakeOut() {
+        return !keepsAllIn && core.proposesNewFormats() && leaderMonitor.takesCommands();
     }
 
     private long removalSlot() {

@@ -2,7 +2,9 @@
 package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.message.Message;
+import io.paxos.internal.model.Command;
 import io.paxos.internal.model.Membership;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.MemberTable;
 import io.paxos.internal.node.apply.MemberTable.ChosenMembership;
 import io.paxos.internal.node.apply.NodeAddress;
@@ -13,6 +15,8 @@ import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Open;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Reason;
+import io.paxos.internal.node.failure.Attendance;
+import io.paxos.internal.node.failure.AttendanceNotice;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.model.MemberId;
@@ -22,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +60,9 @@ public final class PendingChanges {
         /** The membership that the leader was last asked for. Each one has its own nonce. */
         private @Nullable Membership requestedMembership;
 
+        /** From this slot on, the new learners are out. */
+        private long outSlot = Long.MAX_VALUE;
+
         private long nonce;
         private Message.@Nullable ChangeAnswer answer;
 
@@ -74,6 +83,8 @@ public final class PendingChanges {
     private final FutureVoters futureVoters;
     private final Timing timing;
     private final List<Waiting> waiting = new ArrayList<>();
+    private BooleanSupplier canTakeOut = () -> false;
+    private Supplier<Attendance> attendance = () -> Attendance.ALL_IN;
     private long lastNonce;
     private long attemptAtMillis;
 
@@ -94,6 +105,12 @@ public final class PendingChanges {
         this.members = members;
         this.futureVoters = futureVoters;
         this.timing = timing;
+    }
+
+    /** Call it before the first iteration. */
+    public void connect(BooleanSupplier mayTakeOut, Supplier<Attendance> ofAll) {
+        canTakeOut = mayTakeOut;
+        attendance = ofAll;
     }
 
     void add(MembershipEdits request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
@@ -264,6 +281,9 @@ public final class PendingChanges {
             }
             return incomplete(table);
         }
+        if (!tryTakeOutNewLearners(change, next, table.history())) {
+            return ChangeMessages.notChosen(next);
+        }
         if (!next.equals(change.requestedMembership)) {
             change.requestedMembership = next;
             change.nonce = ++lastNonce;
@@ -274,6 +294,32 @@ public final class PendingChanges {
         return change.answer == null
                 ? ChangeMessages.notChosen(next)
                 : ChangeMessages.deferred(change.answer, next, table, members);
+    }
+
+    /**
+     * Returns true once the new learners are out, and all commands before that are applied or skipped. The skip of such
+     * a command would otherwise wait until a new learner has started and caught up.
+     */
+    private boolean tryTakeOutNewLearners(Waiting change, Membership next, MembershipHistory history) {
+        List<NodeId> joining = next.learners().stream()
+                .filter(node -> !history.current().isLearner(node)
+                        && !history.voterNodes().contains(node))
+                .toList();
+        if (joining.isEmpty() || !canTakeOut.getAsBoolean()) {
+            return true;
+        }
+        if (change.outSlot == Long.MAX_VALUE) {
+            List<Command> notices = joining.stream()
+                    .filter(node -> !attendance.get().isOut(node))
+                    .map(node -> new AttendanceNotice.Out(node).toCommand())
+                    .toList();
+            if (notices.isEmpty()) {
+                change.outSlot = feed.knownChosen();
+            } else {
+                core.stepAndDrain(new Event.CommandsSubmitted(notices));
+            }
+        }
+        return feed.applied() >= change.outSlot;
     }
 
     private Open incomplete(MemberTable table) {

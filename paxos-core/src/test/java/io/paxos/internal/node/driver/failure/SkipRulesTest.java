@@ -66,7 +66,7 @@ class SkipRulesTest {
 
     private Incident incidentOf(ApplyFailure failed, Attendance atCall, boolean isAutomatic) {
         var open = new OpenFailure(failed, OpenFailure.Cause.THROWN, null, atCall, isAutomatic);
-        return new Incident(open, MEMBERS, log);
+        return new Incident(A, open, MEMBERS, log);
     }
 
     private boolean isSkippedAutomatically(MembershipHistory members) {
@@ -156,6 +156,18 @@ class SkipRulesTest {
         observe(Map.of(otherDirectory, 39L));
 
         assertNeedsForce("[n2] has a new directory, and the old one may have applied the command", MEMBERS);
+    }
+
+    @Test
+    void aNewDirectoryDoesNotCallItsOwnNodeSilent() {
+        choose(notice(FAILED, A, 1), notice(FAILED, L, 1));
+        var open = new OpenFailure(failure, OpenFailure.Cause.THROWN, null, Attendance.ALL_IN, true);
+
+        var ofNewDirectory = new Incident(new MemberId(B.node(), new Incarnation(23)), open, MEMBERS, log);
+
+        assertEquals(
+                List.of("[n2] has a new directory, and the old one may have applied the command"),
+                ofNewDirectory.risks(MEMBERS));
     }
 
     private static Command out(MemberId member) {
