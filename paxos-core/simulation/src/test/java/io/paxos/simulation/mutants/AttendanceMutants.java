@@ -76,7 +76,7 @@ final class AttendanceMutants {
                         .in("OwnAttendance", ": replica.removalSlot()", ": Long.MAX_VALUE")
                         .caughtBy(CLUSTER + "aRemovedMemberAcknowledgesNoLaterCommand", SCRIPTED),
                 Mutant.of("new-learner-is-awaited", "C1", "a skip waits for a learner that was added after the command")
-                        .in("PendingChanges", "feed.applied() >= change.outSlot", "true")
+                        .in("NewLearners", "feed.applied() >= outSlots", "Long.MAX_VALUE > outSlots")
                         .caughtBy(CLUSTER + "aNewLearnerThatNeverStartsBlocksNoEarlierCommand", SCRIPTED),
                 Mutant.of("member-enters-early", "C1", "a skip waits for the catch-up of a returning member")
                         .in("OwnAttendance", "isCurrent && inRetry.isDue()", "inRetry.isDue()")

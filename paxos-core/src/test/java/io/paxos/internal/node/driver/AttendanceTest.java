@@ -442,6 +442,26 @@ class AttendanceTest {
     }
 
     @Test
+    void shortRequestsAddALearnerAlthoughTheirNodeAlwaysLags() {
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        var request = MembershipEdits.basedOn(1).addLearner(new NodeId(4), "d:1");
+
+        for (int round = 0; round < 8; round++) {
+            absent.applyStuck = false;
+            cluster.tick();
+            absent.applyStuck = true;
+            leader.submit("load", 20_000);
+            cluster.run(100);
+            absent.driver.changeMembership(request, 200, outcomes::add);
+            cluster.run(300);
+        }
+
+        assertEquals(
+                List.of(new NodeId(4)),
+                leader.driver.status().cluster().membership().learners());
+    }
+
+    @Test
     void aWitnessWithoutAVoteBlocksNoSkip() {
         addLearner(connect(cluster.joinAsWitness(4)));
         cluster.run(1_000);

@@ -128,6 +128,10 @@ final class AttendanceReader implements ApplyFeed.Barrier {
         return attendance.isOut(self) && !self.isWitness();
     }
 
+    boolean hasSeenNewFormats() {
+        return hasSeenNewFormats;
+    }
+
     /** Returns the last slot whose skips need this directory, of those read. */
     long lastSlotIn() {
         return lastSlotIn;

@@ -86,11 +86,14 @@ public final class OwnAttendance {
         this.inRetry = new NoticeRetry(clock, leaderMonitor);
         this.outRetry = new NoticeRetry(clock, leaderMonitor);
         feed.setBarrier(reader);
-        duties.changes().connect(this::canTakeOut, reader::attendance);
+        var learners =
+                new NewLearners(core, feed, reader, new NoticeRetry(clock, leaderMonitor), options.retryMillis());
+        duties.changes().setGate((applied, next) -> !canTakeOut() || learners.tryTakeOut(applied, next));
     }
 
     private boolean canTakeOut() {
-        return !keepsAllIn && core.proposesNewFormats() && leaderMonitor.takesCommands();
+        boolean countsOut = leaderMonitor.isSelfLeading() ? core.proposesNewFormats() : reader.hasSeenNewFormats();
+        return !keepsAllIn && countsOut && leaderMonitor.takesCommands();
     }
 
     private long removalSlot() {

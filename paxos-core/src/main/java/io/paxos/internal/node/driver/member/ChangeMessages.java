@@ -78,6 +78,12 @@ final class ChangeMessages {
         return new Open(Reason.CHANGE_IN_PROGRESS, "the change to version " + next.version() + " waits for the leader");
     }
 
+    static Open notPrepared(Membership next) {
+        return new Open(
+                Reason.CHANGE_IN_PROGRESS,
+                "the change to version " + next.version() + " waits until this node has applied the earlier commands");
+    }
+
     static Open addressNotStored(NodeId node) {
         return new Open(
                 Reason.CHANGE_IN_PROGRESS,

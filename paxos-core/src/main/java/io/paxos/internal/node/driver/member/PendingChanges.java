@@ -2,7 +2,6 @@
 package io.paxos.internal.node.driver.member;
 
 import io.paxos.internal.message.Message;
-import io.paxos.internal.model.Command;
 import io.paxos.internal.model.Membership;
 import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.MemberTable;
@@ -15,8 +14,6 @@ import io.paxos.internal.node.driver.PauseAwareClock;
 import io.paxos.internal.node.driver.command.NodeSession;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Open;
 import io.paxos.internal.node.driver.member.ChangeOutcome.Reason;
-import io.paxos.internal.node.failure.Attendance;
-import io.paxos.internal.node.failure.AttendanceNotice;
 import io.paxos.internal.protocol.Event;
 import io.paxos.internal.protocol.Timing;
 import io.paxos.model.MemberId;
@@ -26,9 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,9 +56,6 @@ public final class PendingChanges {
         /** The membership that the leader was last asked for. Each one has its own nonce. */
         private @Nullable Membership requestedMembership;
 
-        /** From this slot on, the new learners are out. */
-        private long outSlot = Long.MAX_VALUE;
-
         private long nonce;
         private Message.@Nullable ChangeAnswer answer;
 
@@ -83,8 +76,7 @@ public final class PendingChanges {
     private final FutureVoters futureVoters;
     private final Timing timing;
     private final List<Waiting> waiting = new ArrayList<>();
-    private BooleanSupplier canTakeOut = () -> false;
-    private Supplier<Attendance> attendance = () -> Attendance.ALL_IN;
+    private BiPredicate<MembershipHistory, Membership> tryPrepare = (_, _) -> true;
     private long lastNonce;
     private long attemptAtMillis;
 
@@ -107,10 +99,9 @@ public final class PendingChanges {
         this.timing = timing;
     }
 
-    /** Call it before the first iteration. */
-    public void connect(BooleanSupplier mayTakeOut, Supplier<Attendance> ofAll) {
-        canTakeOut = mayTakeOut;
-        attendance = ofAll;
+    /** Requests a step only after the gate has returned true for the applied history and the step's membership. */
+    public void setGate(BiPredicate<MembershipHistory, Membership> gate) {
+        tryPrepare = gate;
     }
 
     void add(MembershipEdits request, long timeoutMillis, Consumer<ChangeOutcome> completion) {
@@ -281,8 +272,8 @@ public final class PendingChanges {
             }
             return incomplete(table);
         }
-        if (!tryTakeOutNewLearners(change, next, table.history())) {
-            return ChangeMessages.notChosen(next);
+        if (!tryPrepare.test(table.history(), next)) {
+            return ChangeMessages.notPrepared(next);
         }
         if (!next.equals(change.requestedMembership)) {
             change.requestedMembership = next;
@@ -294,32 +285,6 @@ public final class PendingChanges {
         return change.answer == null
                 ? ChangeMessages.notChosen(next)
                 : ChangeMessages.deferred(change.answer, next, table, members);
-    }
-
-    /**
-     * Returns true once the new learners are out, and all commands before that are applied or skipped. The skip of such
-     * a command would otherwise wait until a new learner has started and caught up.
-     */
-    private boolean tryTakeOutNewLearners(Waiting change, Membership next, MembershipHistory history) {
-        List<NodeId> joining = next.learners().stream()
-                .filter(node -> !history.current().isLearner(node)
-                        && !history.voterNodes().contains(node))
-                .toList();
-        if (joining.isEmpty() || !canTakeOut.getAsBoolean()) {
-            return true;
-        }
-        if (change.outSlot == Long.MAX_VALUE) {
-            List<Command> notices = joining.stream()
-                    .filter(node -> !attendance.get().isOut(node))
-                    .map(node -> new AttendanceNotice.Out(node).toCommand())
-                    .toList();
-            if (notices.isEmpty()) {
-                change.outSlot = feed.knownChosen();
-            } else {
-                core.stepAndDrain(new Event.CommandsSubmitted(notices));
-            }
-        }
-        return feed.applied() >= change.outSlot;
     }
 
     private Open incomplete(MemberTable table) {
