@@ -52,7 +52,8 @@ class SkipModelTest {
         SNAPSHOT_FORGETS_OUT,
         PASSED_WITHOUT_CALL,
         OUT_BEFORE_SWITCH,
-        FORMER_MEMBER_IGNORED
+        FORMER_MEMBER_IGNORED,
+        REMOVED_STAYS_IN
     }
 
     private enum Entry {
@@ -164,10 +165,13 @@ class SkipModelTest {
             }
             int skip = log.indexOf(Entry.SKIP);
             List<Entry> unaware = skip < 0 ? log : log.subList(0, skip); // What it can read without learning the skip.
-            if (scenario == Scenario.LEARNER && (!unaware.contains(Entry.ADD) || before.contains(Entry.REMOVE))) {
+            if (scenario == Scenario.LEARNER && !unaware.contains(Entry.ADD)) {
                 return false; // A later member gets the skip ahead of the log.
             }
             List<Entry> after = unaware.subList(call, unaware.size());
+            if (before.contains(Entry.REMOVE) && flaw != Flaw.REMOVED_STAYS_IN) {
+                return after.contains(Entry.PASSED_X);
+            }
             if (directory == Directory.NEW && !isMarked(before)) {
                 return after.contains(Entry.IN_NEW); // Until then, it serves no caller.
             }
@@ -252,6 +256,7 @@ class SkipModelTest {
         "WIPED_VOTER, IN_ADMITS_ALL_DIRECTORIES",
         "WIPED_VOTER, SUCCESSOR_IGNORED",
         "LEARNER, FORMER_MEMBER_IGNORED",
+        "LEARNER, REMOVED_STAYS_IN",
         "OLD_VOTER, OUT_BEFORE_SWITCH"
     })
     void eachPartOfTheRuleIsNeeded(Scenario scenario, Flaw flaw) {
