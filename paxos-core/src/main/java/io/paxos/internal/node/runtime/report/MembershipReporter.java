@@ -86,7 +86,7 @@ public final class MembershipReporter {
         checkLostVote(status);
         boolean isOutside = status.replica().role() == ReplicaStatus.Role.REMOVED;
         outsideSinceMillis = isOutside ? Math.min(outsideSinceMillis, nowMillis) : Long.MAX_VALUE;
-        // A skip may need the node until it has applied its slots. But its state machine may also hang for good.
+        // A skip may need the node until it has applied its slots. But its state machine may also hang forever.
         boolean nowRemoved = isOutside
                 && (removed
                         || status.service() == ServiceState.REMOVED
