@@ -13,6 +13,7 @@ import io.paxos.internal.model.Ballot;
 import io.paxos.internal.model.Command;
 import io.paxos.internal.model.DurableState;
 import io.paxos.internal.model.HoldName;
+import io.paxos.internal.model.MembershipHistory;
 import io.paxos.internal.node.apply.Application;
 import io.paxos.internal.node.apply.ApplyTask;
 import io.paxos.internal.node.apply.LogApplier;
@@ -426,12 +427,16 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
     }
 
     /**
-     * Returns the commit index that this process found in its journal. A node that was out may be unable to apply that
-     * far without a leader. It need not pass its earlier processes then.
+     * Returns the commit index that this process found in its journal. A node that was out or removed may be unable to
+     * apply that far without a leader. It need not pass its earlier processes then.
      */
     public long slotToLoad() {
         long knownChosen = workers.recovered().knownChosen();
-        return driver.attendance().ofAll().isMarked(node.id())
+        MembershipHistory stored = workers.recovered().history();
+        boolean wasRemoved = stored != null
+                && !stored.voterNodes().contains(node.id())
+                && !stored.current().isLearner(node.id());
+        return wasRemoved || driver.attendance().ofAll().isMarked(node.id())
                 ? Math.min(knownChosen, appliedBeforeStart)
                 : knownChosen;
     }
