@@ -74,6 +74,11 @@ public record MembershipHistory(
         return current.isVoter(member) || (previous != null && previous.isVoter(member));
     }
 
+    /** Whether the node is a learner, or a voter of either membership. */
+    public boolean hasNode(NodeId node) {
+        return voterNodes().contains(node) || current.isLearner(node);
+    }
+
     /** Returns the nodes of the current and the previous voters, in ascending order. */
     public List<NodeId> voterNodes() {
         SortedSet<NodeId> nodes = new TreeSet<>();

@@ -43,7 +43,8 @@ public final class Memberships {
         Founding founding = recovered.founding();
         if (stored != null) {
             set(stored);
-            removalSlot = stored.allowsChanges() && !namesOwnNode(stored) ? stored.lastChangeSlot() : Long.MAX_VALUE;
+            removalSlot =
+                    stored.allowsChanges() && !stored.hasNode(self.node()) ? stored.lastChangeSlot() : Long.MAX_VALUE;
         } else if (founding != null) {
             onFounded(founding.membership());
         }
@@ -60,9 +61,9 @@ public final class Memberships {
         Membership previous = next.previous();
         previousEpoch = previous == null ? 0 : epochOnAdoption(previous);
         currentEpoch = epochOnAdoption(next.current());
-        if (namesOwnNode(next)) {
+        if (next.hasNode(self.node())) {
             removalSlot = Long.MAX_VALUE;
-        } else if (history != null && namesOwnNode(history)) {
+        } else if (history != null && history.hasNode(self.node())) {
             removalSlot = next.lastChangeSlot();
         }
         history = next;
@@ -71,10 +72,6 @@ public final class Memberships {
         learners = next.current().learners().stream()
                 .filter(node -> !voters.contains(node))
                 .toList();
-    }
-
-    private boolean namesOwnNode(MembershipHistory members) {
-        return members.voterNodes().contains(self.node()) || members.current().isLearner(self.node());
     }
 
     long removalSlot() {

@@ -107,7 +107,7 @@ final class HostReports {
     void addLeader(GroupRecord group, LeaderView leader) {
         GroupRecord.Log log = Objects.requireNonNull(group.log());
         MembershipHistory history = leader.history();
-        // The report deletes the leaving replica. Until the change is applied, an earlier command may need its notice.
+        // The leaving replica is deleted after this report, but the skip of an earlier command may need its notice.
         boolean isApplied = leader.status().applied() >= history.lastChangeSlot();
         if (history.isComplete() && history.current().version() > log.settled().version() && isApplied) {
             reports.add(new Report.Settled(group.number(), log.founding().id(), history.current()));

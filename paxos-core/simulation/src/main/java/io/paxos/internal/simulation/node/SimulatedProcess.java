@@ -433,9 +433,7 @@ public final class SimulatedProcess implements WorkQueues, NodeLoad {
     public long slotToLoad() {
         long knownChosen = workers.recovered().knownChosen();
         MembershipHistory stored = workers.recovered().history();
-        boolean wasRemoved = stored != null
-                && !stored.voterNodes().contains(node.id())
-                && !stored.current().isLearner(node.id());
+        boolean wasRemoved = stored != null && !stored.hasNode(node.id());
         return wasRemoved || driver.attendance().ofAll().isMarked(node.id())
                 ? Math.min(knownChosen, appliedBeforeStart)
                 : knownChosen;

@@ -129,7 +129,7 @@ public final class RunConfig {
         // With the largest alpha, each change adds 1,024 slots. The slowest ways to catch up would then exceed the time
         // limit of ProgressAfterFaults.
         boolean hasLongLog = changesMembers && alpha == 1_024;
-        // A skip needs a free moment, so it follows those slots. One by one, they would also take too long.
+        // A skip waits until those slots are chosen. With few slots in flight, that would exceed the limit too.
         int inFlightSlotsMin = hasLongLog && overrides.hasUpgrades() && !overrides.isRecorded() ? 16 : 1;
         DriverOptions baseOptions = defaults
                 ? DriverOptions.of(timing, ProtocolLimits.DEFAULT, 16 << 20, 64 << 20, STALL_MILLIS)

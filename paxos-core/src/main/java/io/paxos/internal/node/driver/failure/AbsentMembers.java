@@ -166,14 +166,14 @@ public final class AbsentMembers {
         List<Command> notices = new ArrayList<>(0);
         List<NodeId> others = duties.members().others();
         contacts.keySet().retainAll(others);
-        boolean isAnyOut = hasRemovedFollower;
+        boolean needsPassed = hasRemovedFollower;
         for (NodeId node : others) {
             Contact contact = contactOf(node);
             if (isWitness(node, contact)) {
                 continue;
             }
             if (attendance.ofAll().isOut(node)) {
-                isAnyOut = true;
+                needsPassed = true;
                 contact.outAtMillis = Long.MIN_VALUE;
             } else if (nowMillis >= contact.outAtMillis && isAbsent(node, contact)) {
                 contact.outAtMillis = nowMillis + timing.electionTimeoutMaxMillis();
@@ -181,7 +181,9 @@ public final class AbsentMembers {
             }
         }
         // A witness passes a command without a call, and so also one that is still to be skipped.
-        if ((isAnyOut || !notices.isEmpty()) && !self.isWitness() && feed.applied() >= passedSlot + PASSED_SLOTS_MIN) {
+        if ((needsPassed || !notices.isEmpty())
+                && !self.isWitness()
+                && feed.applied() >= passedSlot + PASSED_SLOTS_MIN) {
             passedSlot = feed.applied();
             hasRemovedFollower = false;
             notices.add(new AttendanceNotice.Passed(passedSlot).toCommand());

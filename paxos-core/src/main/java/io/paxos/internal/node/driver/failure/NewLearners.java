@@ -45,10 +45,8 @@ final class NewLearners {
             outSlots.clear();
             retry.reset();
         }
-        List<NodeId> joining = next.learners().stream()
-                .filter(node -> !applied.current().isLearner(node))
-                .filter(node -> !applied.voterNodes().contains(node))
-                .toList();
+        List<NodeId> joining =
+                next.learners().stream().filter(node -> !applied.hasNode(node)).toList();
         joining.stream()
                 .filter(reader.attendance()::isOut)
                 .forEach(node -> outSlots.putIfAbsent(node, reader.lastSlot()));
